@@ -13,6 +13,8 @@ x-node: &node
   environment:
     RINGKV_BOOTSTRAP_EXPECT: "3"
     RINGKV_JOIN: n1:7400,n2:7400,n3:7400
+    # Other containers use n1:7402, n2:7402 and n3:7402 as sentinels, and the nodes advertise these addresses. For Sentinel
+    # on the host instead, give each node its published port, as in: command: ["--advertise-resp", "127.0.0.1:7412"]
     RINGKV_RESP: 0.0.0.0:7402
     RINGKV_HTTP: 0.0.0.0:7403
     # Whoever reaches these nodes may do everything, so the ports below are published only on loopback.

@@ -74,6 +74,7 @@ class Rules(unittest.TestCase):
         self.assertEqual((peers["clusterIP"], peers["publishNotReadyAddresses"]), ("None", True))
         self.assertNotIn("publishNotReadyAddresses", clients)
         ports = {port["name"]: port["containerPort"] for port in container_of(self.node)["ports"]}
+        self.assertEqual({port["name"]: port["port"] for port in peers["ports"]}, ports)
         for service in (peers, clients):
             self.assertEqual(self.selected(service["selector"]), ["node"])
             for port in service["ports"]:

@@ -12,7 +12,8 @@ from charts import NAMESPACE, REQUIRED, pod_of, render
 from processes import FORBIDDEN, LONG, ROOT, WAIT_S, WRONG_USE, wait_until
 from releases import Release
 
-sys.path.append(str(ROOT / "tests/manual"))
+sys.path += [str(ROOT / "tests/manual"), str(ROOT / "tests/redis")]
+from connections import Connection  # noqa: E402
 from pages import code_blocks  # noqa: E402
 
 KEYS = {f"key-{number}": f"value-{number}" for number in range(2000)}
@@ -63,6 +64,17 @@ class Installing(ReleaseTest):
         connection.request("GET", endpoint["path"], headers={"Authorization": f"Bearer {token}"})
         return connection.getresponse().read().decode()
 
+    def check_sentinels(self):
+        """Each pod must be named by the others, under a name that its certificate has."""
+        context = ssl.create_default_context(cafile=self.release.secret / "ca.crt")
+        token = (self.release.secret / "admin.token").read_text().strip()
+        hosts = {f"{pod.name}.kv-peers.shop.svc": pod.ip for pod in self.release.nodes.values()}
+        for host, ip in hosts.items():
+            with Connection(7402, context, ip=ip, name=host) as sentinel:
+                sentinel.call("HELLO", 3, "AUTH", "default", token)
+                wait_until(lambda: {one[b"name"].decode() for one in sentinel.call("SENTINEL", "SENTINELS", "ringkv")}
+                           == {f"{other}:7402" for other in hosts if other != host}, "the other two pods")
+
     def test_three_pods_found_a_cluster_with_tls(self):
         release = self.release = Release(self.network, serviceMonitor={"enabled": True})
         first = release.create(0)
@@ -78,6 +90,7 @@ class Installing(ReleaseTest):
         self.assertEqual({name: member["rack"] for name, member in release.members().items()},
                          {"kv-0": "zone-a", "kv-1": "zone-b", "kv-2": "zone-c"})
         self.assertIn("\nringkv_ready 1\n", self.scrape(first))
+        self.check_sentinels()
         status = first.execute("kvctl", "--data", "/var/lib/ringkv/data", "status")
         self.assertIn("all 3 nodes are up", status.stdout, status.stderr)
         code, log = release.run_hook()

@@ -5,12 +5,17 @@ import os
 import pathlib
 import re
 import shutil
+import ssl
 import subprocess
+import sys
 import tempfile
 import tomllib
 import unittest
 
 from processes import BIN, FORBIDDEN, ROOT, WAIT_S, WRONG_USE, Node, free_ports, wait_until
+
+sys.path.append(str(ROOT / "tests/redis"))
+from connections import Connection  # noqa: E402
 
 CONTAINER = ROOT / "packaging/container"
 START = CONTAINER / "start-node"
@@ -58,6 +63,7 @@ class Settings(unittest.TestCase):
             self.assertRegex(",".join(service["ports"]),
                              r"^127\.0\.0\.1:\d+:7401,127\.0\.0\.1:\d+:7402,127\.0\.0\.1:\d+:7403$")
             self.assertEqual([settings["resp"], settings["http"]], ["0.0.0.0:7402", "0.0.0.0:7403"])
+            self.assertEqual(settings["advertise-resp"], "")  # It follows the advertised client address.
 
     def test_http_and_the_redis_port_are_off_unless_they_are_given(self):
         settings = self.settings()
@@ -100,11 +106,11 @@ class ThreeNodes(unittest.TestCase):
             word = word.replace(f"{inside}/", f"{self.folder / volume}/")
         return word
 
-    def start(self, name, **shell):
+    def start(self, name, *flags, host="127.0.0.1", **shell):
         variables = {key: self.outside(name, value)
                      for key, value in environment_of(self.services[name], **shell).items()}
-        node = subprocess.Popen([START], stdout=subprocess.DEVNULL, env=PATH | variables | {
-            "HOSTNAME": "127.0.0.1", "RINGKV_NAME": self.services[name]["hostname"],
+        node = subprocess.Popen([START, *flags], stdout=subprocess.DEVNULL, env=PATH | variables | {
+            "HOSTNAME": host, "RINGKV_NAME": self.services[name]["hostname"],
             "RINGKV_DATA": self.outside(name, "/var/lib/ringkv/data"), "RINGKV_BOOTSTRAP_WAIT": "0s",
             "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
             "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
@@ -159,6 +165,24 @@ class ThreeNodes(unittest.TestCase):
         shutil.rmtree(self.folder / "n1")
         self.start("n1")
         wait_until(lambda: "hello" in self.run_in("n1", *admin, "local-get", "n1", "greeting").stdout, "n1's copy")
+
+    def test_sentinels_name_the_containers_host_which_its_certificate_has(self):
+        self.services = compose_services("compose.tls.yaml")
+        self.assertEqual(self.run_in("secret", *self.services["secret"]["entrypoint"]).returncode, 0)
+        secret = pathlib.Path(self.outside("n1", "/run/ringkv/kv-secret"))
+        ports = {name: int(self.address[f"{name}:7402"].split(":")[1]) for name in NODES}
+        for name in NODES:
+            self.start(name, "--resp", f"0.0.0.0:{ports[name]}", "--advertise-peer", self.address[f"{name}:7400"],
+                       host=name)
+        wait_until(lambda: all(map(self.is_healthy, NODES)), "three healthy nodes")
+
+        def ask(name, host):
+            with Connection(ports[name], ssl.create_default_context(cafile=secret / "ca.crt"), name=host) as sentinel:
+                sentinel.call("AUTH", (secret / "admin.token").read_text().strip())
+                return str(sentinel.call("SENTINEL", "SENTINELS", "ringkv"))
+
+        wait_until(lambda: f"n3:{ports['n3']}" in ask("n1", "n1"), "the address of n3")
+        wait_until(lambda: f"n1:{ports['n1']}" in ask("n2", "127.0.0.1"), "the address of n1")
 
     def test_with_tls_a_cluster_with_join_tokens_goes_on_without_the_secret(self):
         self.services = compose_services("compose.tls.yaml")

@@ -40,7 +40,8 @@ class ShippedFile(unittest.TestCase):
         self.assertEqual([settings[key] for key in ("data", "name", "bootstrap-expect", "http")],
                          ["/var/lib/ringkv/data", "n1", 3, "10.0.0.1:7403"])
         self.assertEqual(settings["cluster-secret-file"], "/etc/ringkv/cluster.secret")
-        self.assertEqual(settings["resp"], "10.0.0.1:7402")
+        self.assertEqual([settings[key] for key in ("resp", "advertise-resp", "resp-strict-select")],
+                         ["10.0.0.1:7402", "n1.example.com:7402", True])
 
 
 def settings_of(unit_file):

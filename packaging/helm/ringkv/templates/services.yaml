@@ -11,6 +11,7 @@ spec:
   ports:
     - {name: peer, port: 7400, targetPort: peer}
     - {name: client, port: 7401, targetPort: client}
+    - {name: resp, port: 7402, targetPort: resp}
     - {name: http, port: 7403, targetPort: http}
 ---
 apiVersion: v1
