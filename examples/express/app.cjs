@@ -1,7 +1,8 @@
 // An Express application whose logins survive the death of a ringkv node. README.md shows how to run it.
+const { RedisStore } = require("connect-redis");
 const express = require("express");
 const session = require("express-session");
-const { FailoverStore } = require("./failover_store.cjs");
+const { createSentinel } = require("redis");
 
 const urls = process.argv.slice(2);
 const secret = process.env.SESSION_SECRET;
@@ -10,12 +11,27 @@ if (urls.length === 0 || !secret || !urls.every((url) => /^rediss?:\/\//.test(ur
   process.exit(2);
 }
 
-const store = new FailoverStore(urls);
+const nodes = urls.map((url) => new URL(url));
+/** @param {number} socketTimeout A machine that loses power doesn't close its connections. */
+const connectionOptions = (socketTimeout) => ({
+  password: decodeURIComponent(nodes[0].password),
+  pingInterval: 1000,
+  socket: { socketTimeout, connectTimeout: 2000, ...(nodes[0].protocol === "rediss:" && { tls: true }) },
+});
+const client = createSentinel({
+  name: "ringkv",
+  sentinelRootNodes: nodes.map((node) => ({ host: node.hostname, port: Number(node.port) })),
+  nodeClientOptions: connectionOptions(6000),
+  sentinelClientOptions: connectionOptions(2000),
+});
+client.on("error", (error) => console.error(String(error)));
+client.connect(); // Commands wait for it. If no node answers, its error ends the program.
+
 const app = express();
 app.use(express.urlencoded());
 app.use(
   session({
-    store,
+    store: new RedisStore({ client }),
     secret,
     resave: false,
     saveUninitialized: false,
@@ -45,7 +61,8 @@ app.get("/", (request, response) => {
     return;
   }
   request.session.visits = (request.session.visits ?? 0) + 1;
-  response.json({ user, visits: request.session.visits, node: store.host });
+  const node = client.getMasterNode();
+  response.json({ user, visits: request.session.visits, node: node && `${node.host}:${node.port}` });
 });
 
 app.post("/logout", (request, response, next) => {

@@ -8,7 +8,7 @@ import unittest
 import urllib.error
 import urllib.request
 
-from processes import LONG, NODE_MODULES, ROOT, WAIT_S, Cluster
+from processes import LONG, NODE_MODULES, ROOT, WAIT_S, Cluster, wait_until
 
 EXAMPLE = ROOT / "examples/express"
 
@@ -38,12 +38,16 @@ class Packages(unittest.TestCase):
 
 
 class Logins(unittest.TestCase):
+    tls = False
+
     def setUp(self):
-        self.cluster = self.enterContext(Cluster(nodes=3, resp=True))
-        urls = [f"redis://{node.resp_address}" for node in self.cluster.live()]
+        self.cluster = self.enterContext(Cluster(nodes=3, resp=True, tls=self.tls))
+        prefix = f"rediss://default:{self.cluster.token}@" if self.tls else "redis://"
+        urls = [f"{prefix}{node.resp_address}" for node in self.cluster.live()]
         app = self.enterContext(subprocess.Popen(
             ["node", EXAMPLE / "app.cjs", *urls], stdout=subprocess.PIPE, text=True,
-            env=os.environ | {"NODE_PATH": str(NODE_MODULES), "PORT": "0", "SESSION_SECRET": "only for this test"}))
+            env=os.environ | {"NODE_PATH": str(NODE_MODULES), "PORT": "0", "SESSION_SECRET": "only for this test",
+                              "NODE_EXTRA_CA_CERTS": str(self.cluster.ca_file or "")}))
         self.addCleanup(app.kill)
         line = app.stdout.readline()
         self.assertRegex(line, "^listening on ")
@@ -69,6 +73,9 @@ class Logins(unittest.TestCase):
             used = self.visit(browser, user, 1)
 
         used.end(signal.SIGKILL)
+        # Until the others notice, they can forward a write to it, whose outcome is then unknown.
+        wait_until(lambda: all(self.cluster.states(node).get(used.name, "up") != "up" for node in self.cluster.live()),
+                   "the others to miss it")
 
         for visits in (2, 3):
             for user, browser in browsers.items():
@@ -86,6 +93,11 @@ class Logins(unittest.TestCase):
         used.freeze()
 
         self.assertIsNot(self.visit(browser, "ada", 2), used)
+
+
+@unittest.skipUnless(LONG, "for --long")
+class LoginsWithTls(Logins):
+    tls = True
 
 
 if __name__ == "__main__":
