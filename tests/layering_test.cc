@@ -78,8 +78,8 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"tools/common", {"util"}},
 };
 
-// Tools that stand on the cores instead of the public face.
-const std::regex kToolsOnCores("tools/(kvsim\\.cc|ringlab/.*)");
+// Tools that stand on the cores instead of the public face. kvctl only reads the table of Redis commands.
+const std::regex kToolsOnCores("tools/(kvsim\\.cc|ringlab/.*|kvctl/redis/command_usage\\.cc)");
 
 struct Library {
   std::string name;
@@ -90,7 +90,7 @@ struct Library {
 const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
      std::regex("base/(ring/token|security/secret_tokens)\\.cc|runtime/tls.*|runtime/"
-                "system_random\\.cc|tools/ringlab/.*|"
+                "system_random\\.cc|tools/ringlab/.*|tools/kvctl/redis/(stream|stored_keys)\\.cc|"
                 "client/backup/format/sha256\\.cc")},
     {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},

@@ -60,8 +60,8 @@ target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # s
 # GCC 13 and later refuse a precompiled header of another optimisation level.
 set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
-ringkv_tool(kvctl kvctl/main.cc APART kvctl/text/transfers_text.cc)
-target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats)
+ringkv_tool(kvctl kvctl/main.cc APART kvctl/text/transfers_text.cc kvctl/redis/command_usage.cc)
+target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats PRIVATE OpenSSL::SSL)
 ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/redis.cc)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:

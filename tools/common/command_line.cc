@@ -215,6 +215,10 @@ std::string without_tokens(std::string message) {
       if (end > begin) message.replace(begin, end - begin, "***");
     }
   }
+  const size_t url = message.find("://");
+  const size_t login_end = message.rfind('@');
+  if (url != std::string::npos && login_end != std::string::npos && message.find(':', url + 1) < login_end)
+    message.replace(url + 3, login_end - url - 3, "***");
   return message;
 }
 

@@ -56,7 +56,10 @@ bool has_json_line(std::string_view head, std::string_view containing) {
 // Says what the file is and what to do with it, if it is of a kind that kvctl can't read.
 std::optional<std::string> foreign_kind(std::string_view head, const ReadOptions& options) {
   using namespace std::string_view_literals;
-  constexpr std::array<std::pair<std::string_view, const char*>, 12> kMagics = {{
+  constexpr const char* kRdb =
+      "a Redis snapshot (RDB); open it in a spare Redis or Valkey with `redis-server --bind 127.0.0.1 --port "
+      "6390 --save '' --dir FOLDER --dbfilename NAME`, and run `kvctl load redis://127.0.0.1:6390`";
+  constexpr std::array<std::pair<std::string_view, const char*>, 13> kMagics = {{
       {"PK\x03\x04", "a zip archive or a spreadsheet (.xlsx, .ods); unpack it, or save the sheet as CSV"},
       {"\xd0\xcf\x11\xe0", "an Excel workbook (.xls); save the sheet as CSV"},
       {"\x28\xb5\x2f\xfd", "compressed with zstd; use `zstd -dc FILE | kvctl load -`"},
@@ -66,7 +69,8 @@ std::optional<std::string> foreign_kind(std::string_view head, const ReadOptions
       {kGzipMagic, "compressed with gzip twice; use `gzip -dc FILE | kvctl load -`"},
       {"7z\xbc\xaf", "a 7-Zip archive; unpack it"},
       {"SQLite format 3\0"sv, "an SQLite database; export a table as CSV"},
-      {"REDIS00", "a Redis snapshot (RDB); export its keys as JSON lines"},
+      {"REDIS00", kRdb},
+      {"VALKEY0", kRdb},
       {"PAR1\x15", "a Parquet file; export it as CSV or JSON lines"},
       {"%PDF-", "a PDF document; kvctl reads JSON, CSV and TSV"},
   }};

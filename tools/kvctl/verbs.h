@@ -38,6 +38,7 @@ int run(Session& session, const DumpVerb& verb);
 // load.cc
 int run(Session& session, const LoadVerb& verb);
 int run_dry(const LoadVerb& verb);
+int run(const Target& target, const LoadRedisVerb& verb);
 
 // backup.cc. A verb that takes a Target instead of a Session runs without a cluster.
 int run(Session& session, const CreateBackupVerb& verb);

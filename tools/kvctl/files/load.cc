@@ -187,15 +187,6 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
   return entries;
 }
 
-// A node of release 0.1.0 answers no survey, so this machine's clock has to do.
-SurveyedClock clock_of_cluster(Session& session) {
-  const Target& target = session.target();
-  const Result<Survey> survey =
-      WholeKeys(session.store())
-          .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
-  return survey.ok() ? SurveyedClock(*survey) : SurveyedClock();
-}
-
 }  // namespace
 
 int run_dry(const LoadVerb& verb) {

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "ringkv/text.h"
+
 namespace ringkv::tools {
 namespace {
 
@@ -16,19 +18,14 @@ bool is_refusal(const Status& status) {
          status.code() == StatusCode::kTooManySiblings;
 }
 
-bool may_pass(const Status& status) {
-  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
-         status.code() == StatusCode::kUnknownOutcome || status.code() == StatusCode::kStaleEpoch;
-}
-
 Status refusal_of(const LoadEntry& entry, size_t values_stored, const Status& why) {
   if (values_stored == 0) return why;
   return {why.code(), "only " + std::to_string(values_stored) + " of its " +
                           std::to_string(entry.values.size()) + " values are stored: " + why.message()};
 }
 
-Status failure_of(uint64_t line, const Status& last, bool may_be_stored) {
-  const std::string where = "line " + std::to_string(line) + ": ";
+Status failure_of(uint64_t line, const std::string& key, const Status& last, bool may_be_stored) {
+  const std::string where = (line == 0 ? "key " + display_key(key) : "line " + std::to_string(line)) + ": ";
   if (!may_be_stored || last.code() == StatusCode::kUnknownOutcome)
     return {last.code(), where + last.message()};
   return unknown_outcome(where + "an earlier try may have been stored; the last one: " + last.message());
@@ -55,6 +52,11 @@ std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t v
 }
 
 }  // namespace
+
+bool may_pass(const Status& status) {
+  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
+         status.code() == StatusCode::kUnknownOutcome || status.code() == StatusCode::kStaleEpoch;
+}
 
 Loader::Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused, SurveyedClock clock)
     : store_(store),
@@ -193,7 +195,7 @@ void Loader::on_answer(const JobPointer& job, const Status& status) {
       refusals_.emplace_back(job, refusal_of(job->entry, job->next_value, status));
     } else if (failure_.ok() || (job->may_be_stored && failure_.code() != StatusCode::kUnknownOutcome)) {
       // An unknown outcome replaces an earlier failure, whose exit code would say that nothing was written.
-      failure_ = failure_of(job->position.line, status, job->may_be_stored);
+      failure_ = failure_of(job->position.line, job->entry.key, status, job->may_be_stored);
     }
   }
   changed_.notify_all();

@@ -31,9 +31,12 @@ struct LoaderLimits {
   std::chrono::milliseconds retry_after{200};
 };
 
+// Whether a request that has failed in this way may succeed in another try.
+bool may_pass(const Status& status);
+
 // One row of the file. A row may have several lines, and a line several rows.
 struct Position {
-  uint64_t line = 0;      // its last one
+  uint64_t line = 0;      // its last one; 0 if the source is not a file
   uint64_t checksum = 0;  // of all rows up to it
   uint64_t row = 0;       // counted from 1
   uint64_t first_line = 0;

@@ -52,4 +52,12 @@ Result<std::vector<BucketInfo>> visible_buckets(Session& session) {
   return session.admin().buckets();
 }
 
+SurveyedClock clock_of_cluster(Session& session) {
+  const Target& target = session.target();
+  const Result<Survey> survey =
+      WholeKeys(session.store())
+          .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
+  return survey.ok() ? SurveyedClock(*survey) : SurveyedClock();
+}
+
 }  // namespace ringkv::tools

@@ -6,6 +6,7 @@
 
 #include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
+#include "ringkv/whole_keys.h"
 #include "tools/kvctl/session.h"
 
 namespace ringkv::tools {
@@ -20,5 +21,8 @@ Status warn_of_hints(Session& session, const std::string& consequence);
 
 // Returns all buckets, or none if the login may not list them.
 Result<std::vector<BucketInfo>> visible_buckets(Session& session);
+
+// A node of release 0.1.0 answers no survey, so this machine's clock has to do.
+SurveyedClock clock_of_cluster(Session& session);
 
 }  // namespace ringkv::tools

@@ -83,7 +83,7 @@ bool works_on_keys(const Verb& verb) {
                std::is_same_v<Given, ExistsVerb> || std::is_same_v<Given, ScanVerb> ||
                std::is_same_v<Given, WatchVerb> || std::is_same_v<Given, LockVerb> ||
                std::is_same_v<Given, LoadVerb> || std::is_same_v<Given, DumpVerb> ||
-               std::is_same_v<Given, AtomicVerb>;
+               std::is_same_v<Given, AtomicVerb> || std::is_same_v<Given, LoadRedisVerb>;
       },
       verb);
 }

@@ -14,6 +14,7 @@
 #include "ringkv/store.h"
 #include "tools/common/login.h"
 #include "tools/formats/options.h"
+#include "tools/kvctl/redis/options.h"
 
 namespace ringkv::tools {
 
@@ -121,6 +122,15 @@ struct LoadVerb {
   bool dry_run = false;
   std::string rejected;  // the file for bad rows, unless empty
   bool stop_on_error = false;
+};
+
+struct LoadRedisVerb {
+  RedisOptions source;
+  std::string key_prefix;
+  std::string rejected;  // the file for the names of refused keys, unless empty
+  bool dry_run = false;
+  bool exact = false;
+  bool yes = false;
 };
 
 struct DumpVerb {
@@ -354,16 +364,16 @@ struct CreateSecretVerb {
 
 using Verb =
     std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
-                 DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
-                 ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
-                 DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb,
-                 ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb,
-                 DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb, CreateTokenVerb,
-                 ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb, ListJoinTokensVerb,
-                 RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb, RequireTlsVerb, RotateCaVerb,
-                 IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb, PruneBackupsVerb,
-                 CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb, LockVerb, WatchVerb, ListSitesVerb,
-                 RenameSiteVerb, CreateSecretVerb, AtomicVerb>;
+                 LoadRedisVerb, DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb,
+                 ChangeBucketVerb, ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb,
+                 HealTrafficVerb, SkewClockVerb, DiskFullVerb, HintsVerb, LagVerb, TransfersVerb,
+                 ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb,
+                 CancelPlanVerb, ForceRingVerb, DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb,
+                 CreateTokenVerb, ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb,
+                 ListJoinTokensVerb, RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb,
+                 RequireTlsVerb, RotateCaVerb, IncrementVerb, CreateBackupVerb, ListBackupsVerb,
+                 VerifyBackupVerb, PruneBackupsVerb, CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb,
+                 LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb, CreateSecretVerb, AtomicVerb>;
 
 struct Invocation {
   Target target;

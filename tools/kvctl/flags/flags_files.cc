@@ -1,3 +1,7 @@
+#include <cstdlib>
+#include <initializer_list>
+
+#include "ringkv/text.h"
 #include "tools/common/home_path.h"
 #include "tools/formats/row.h"
 #include "tools/kvctl/flags/verb_flags.h"
@@ -58,35 +62,103 @@ void add_read_flags(CLI::App& load, ReadOptions& read) {
       ->type_name("C");
 }
 
+void add_redis_flags(CLI::App& load, LoadRedisVerb& verb, std::string& password_file) {
+  const auto take_mode = [&verb](const std::string& typed) {
+    verb.exact = lower_case(typed) == "exact";
+    if (!verb.exact && lower_case(typed) != "overwrite")
+      throw CLI::ValidationError("--mode", display_key(typed) + " is neither overwrite nor exact");
+  };
+  load.add_option_function<std::string>(
+          "--mode", take_mode,
+          "For Redis: overwrite (the default) replaces the keys that the source has. exact also deletes the "
+          "bucket's other keys under --key-prefix, and needs --yes")
+      ->type_name("MODE");
+  load.add_flag("--yes", verb.yes, "With --mode exact: really delete the keys that the source lacks");
+  add_backup_rate(load, verb.source.bytes_per_second,
+                  "Read at most this many bytes a second from Redis (default: no limit)");
+  const auto add_file = [&load](const std::string& flag, std::string& target, const std::string& help) {
+    return add_file_text(load, flag, target, help)->type_name("FILE");
+  };
+  add_file("--source-password-file", password_file,
+           "The file with the password for Redis (default: the password in $REDISCLI_AUTH)");
+  add_file("--source-ca", verb.source.ca_file, "The CA for rediss:// (default: this machine's CAs)");
+  CLI::Option* certificate =
+      add_file("--source-cert", verb.source.certificate_file, "A client certificate for rediss://");
+  certificate->needs(add_file("--source-key", verb.source.key_file, "Its private key")->needs(certificate));
+}
+
+void refuse_load_flags(const CLI::App& load, std::initializer_list<const char*> flags,
+                       const std::string& source) {
+  for (const char* flag : flags) {
+    if (load.count(flag) > 0) throw CLI::ValidationError(flag, "it is only for loading from " + source);
+  }
+}
+
 }  // namespace
+
+Verb CommandLine::given_redis_load(const CLI::App& load) {
+  refuse_load_flags(load,
+                    {"--format", "--encoding", "--key-field", "--value-field", "--whole-line", "--header",
+                     "--no-header", "--delimiter", "--ttl", "--resume", "--stop-on-error"},
+                    "a file");
+  RedisOptions& source = load_redis_.source;
+  source.url = valid_flag("URL", parse_redis_url(words(load)[0]));
+  if (!source.url.tls) refuse_load_flags(load, {"--source-ca", "--source-cert"}, "rediss://");
+  for (std::string* file :
+       {&source.ca_file, &source.certificate_file, &source.key_file, &source_password_file_})
+    *file = valid_flag("FILE", expand_home(*file));
+  if (load.count("--source-password-file") > 0)
+    source.password = valid_flag("--source-password-file", read_redis_password(source_password_file_));
+  else if (const char* password = std::getenv("REDISCLI_AUTH"))
+    source.password = password;
+  source.timeout = target_.timeout;
+  // An unset variable in a script must not widen --mode exact to the whole bucket.
+  if (load.count("--key-prefix") > 0 && load_.key_prefix.empty())
+    throw CLI::ValidationError("--key-prefix", "it is empty");
+  load_redis_.key_prefix = load_.key_prefix;
+  load_redis_.rejected = load_.rejected;
+  load_redis_.dry_run = load_.dry_run;
+  return load_redis_;
+}
 
 void CommandLine::add_load() {
   CLI::App& load = verb(
       app_, "load",
-      "Import keys and values from JSON, CSV or TSV\n"
+      "Import keys and values from JSON, CSV, TSV or Redis\n"
       "It reads JSON lines such as {\"key\": …, \"value\": …} or those of kvctl dump, JSON arrays, the "
       "exports of Consul and etcd, and tables as spreadsheets save them. The file may be compressed with "
       "gzip. A bad row is named, the other rows are loaded, and the exit code is 2. Loading a hash, a set "
-      "or an expiry time prevents a downgrade to release 0.1.0.",
+      "or an expiry time prevents a downgrade to release 0.1.0.\n"
+      "With redis://[USER@]HOST[:PORT][/DB], or rediss:// for TLS, it copies the strings, hashes and sets of "
+      "a running Redis, Valkey or Redis Cluster.",
       "kvctl --bucket carts load carts.jsonl.gz\n"
-      "kvctl load users.csv --key-field email --key-prefix user: --dry-run");
-  add_words(load, {{"FILE", "The file to import, or - for standard input"}});
+      "kvctl load users.csv --key-field email --key-prefix user: --dry-run\n"
+      "kvctl load redis://localhost:6379/0 --dry-run");
+  add_words(load, {{"FILE", "The file to import, - for standard input, or a Redis URL"}});
   add_read_flags(load, load_.read);
   add_file_text(load, "--key-prefix", load_.key_prefix, "Put this in front of every key")->type_name("P");
   add_duration(load, "--ttl", load_.ttl,
                "Expire values after this time, unless their row has an expiry of its own");
   CLI::Option* dry_run =
       load.add_flag("--dry-run", load_.dry_run,
-                    "Check the whole file and print its first three entries. This needs no cluster");
+                    "Check the whole file and print its first three entries, or check the keys and commands "
+                    "of Redis. This needs no cluster, except with --mode exact");
   load.add_flag(
           "--resume", load_.resume,
           "Continue after the last acknowledged line, which an unfinished load records in FILE.progress")
       ->excludes(dry_run);
-  add_file_text(load, "--rejected", load_.rejected, "Write the bad rows to this file")->type_name("FILE");
+  add_file_text(load, "--rejected", load_.rejected,
+                "Write the bad rows, or the names of refused Redis keys, to this file")
+      ->type_name("FILE");
   load.add_flag("--stop-on-error", load_.stop_on_error, "End at the first bad row");
+  add_redis_flags(load, load_redis_, source_password_file_);
   when_given(load, [this, &load]() -> Verb {
-    load_.file = valid_flag("FILE", expand_home(words(load)[0]));
     load_.rejected = valid_flag("--rejected", expand_home(load_.rejected));
+    if (looks_like_redis_url(words(load)[0])) return given_redis_load(load);
+    refuse_load_flags(load,
+                      {"--mode", "--yes", "--rate", "--source-password-file", "--source-ca", "--source-cert"},
+                      "Redis");
+    load_.file = valid_flag("FILE", expand_home(words(load)[0]));
     if (load_.resume && load_.file == "-")
       throw CLI::ValidationError("--resume", "standard input can't be resumed");
     if (load_.ttl && (load_.ttl->count() <= 0 || *load_.ttl > kLoadTtlMax))

@@ -64,6 +64,7 @@ class CommandLine {
 
   // flags_files.cc
   void add_load();
+  Verb given_redis_load(const CLI::App& load);
   void add_dump();
 
   // flags_backup.cc
@@ -124,6 +125,8 @@ class CommandLine {
   WatchVerb watch_;
   LockVerb lock_;
   LoadVerb load_;
+  LoadRedisVerb load_redis_;
+  std::string source_password_file_;
   DumpVerb dump_;
   std::optional<FileFormat> dump_format_;
   StatusVerb status_;

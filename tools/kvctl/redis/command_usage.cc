@@ -1,0 +1,69 @@
+#include "tools/kvctl/redis/command_usage.h"
+
+#include <algorithm>
+#include <array>
+
+#include "node/doors/resp/command_table.h"
+#include "ringkv/text.h"
+#include "tools/kvctl/redis/fields.h"
+
+namespace ringkv::tools {
+namespace {
+
+// Replicas and earlier loads send these, so they say nothing about the application.
+constexpr std::array<std::string_view, 7> kNotOfApplication = {
+    "psync", "sync", "replconf", "cluster|nodes", "memory", "memory|usage", "hpttl"};
+
+// Returns nothing for a command that the port offers.
+std::string_view refusal_reason(std::string_view name) {
+  const RespCommand* command = find_resp_command(name);
+  if (command == nullptr) {
+    command = find_resp_command(take_field(name, "|"));
+    if (command == nullptr || !command->is_refused()) return "ringkv does not know these commands";
+  }
+  if ((command->flags & kRespSubscribes) != 0)
+    return refusal_reason("publish");  // Only Sentinel's events exist.
+  return command->is_refused() ? std::get<RespRefusal>(command->action).reason : "";
+}
+
+bool needs_consistent_bucket(const RespCommand& command) {
+  return (command.flags & (kRespNeedsConsistent | kRespChangesWatch)) != 0 || command.across_keys != nullptr;
+}
+
+std::string calls_text(const std::map<std::string, uint64_t>& calls) {
+  std::string text;
+  for (const auto& [name, count] : calls)
+    text += (text.empty() ? "" : ", ") + escaped(name) + " (" + std::to_string(count) + ")";
+  std::replace(text.begin(), text.end(), '|', ' ');
+  return text.empty() ? "none" : text;
+}
+
+}  // namespace
+
+void CommandUsage::add(std::string_view statistics) {
+  while (!statistics.empty()) {
+    std::string_view line = take_field(statistics, "\n");
+    take_field(line, "cmdstat_");
+    const std::string name(take_field(line, ":calls="));
+    const auto calls = static_cast<uint64_t>(whole_number(take_field(line, ",")).value_or(0));
+    if (calls == 0 || std::count(kNotOfApplication.begin(), kNotOfApplication.end(), name) > 0) continue;
+    has_statistics_ = true;
+    if (const std::string_view reason = refusal_reason(name); !reason.empty())
+      refused_[reason][name] += calls;
+    else if (needs_consistent_bucket(*find_resp_command(name)))
+      consistent_[name] += calls;
+  }
+}
+
+std::vector<std::string> CommandUsage::lines() const {
+  if (!has_statistics_) return {"The source has no statistics of commands, so they were not checked."};
+  std::vector<std::string> lines{std::string("Commands that ringkv refuses (calls):") +
+                                 (has_refused() ? "" : " none")};
+  for (const auto& [reason, calls] : refused_)
+    lines.push_back("  " + calls_text(calls) + ": " + std::string(reason));
+  lines.push_back("Commands that need a consistent bucket: " + calls_text(consistent_));
+  lines.emplace_back("  Locks need one too, and so do transactions and scripts on several keys.");
+  return lines;
+}
+
+}  // namespace ringkv::tools

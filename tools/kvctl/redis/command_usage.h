@@ -1,0 +1,28 @@
+// Judges the commands that the source has served by the table of our own Redis port.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ringkv::tools {
+
+class CommandUsage {
+ public:
+  // Adds the reply of one server to INFO commandstats.
+  void add(std::string_view statistics);
+
+  bool has_refused() const { return !refused_.empty(); }
+  std::vector<std::string> lines() const;
+
+ private:
+  using Calls = std::map<std::string, uint64_t>;  // by command
+
+  bool has_statistics_ = false;
+  std::map<std::string_view, Calls> refused_;  // by reason
+  Calls consistent_;
+};
+
+}  // namespace ringkv::tools

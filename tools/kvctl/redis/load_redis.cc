@@ -1,0 +1,236 @@
+// kvctl load redis://…
+//
+// A load notes what the bucket has, copies each server's keys, and then checks that no server has changed its
+// role. Only after that does --mode exact delete, and only keys for which the source answers EXISTS with 0.
+#include <csignal>
+#include <functional>
+#include <optional>
+#include <thread>
+
+#include "ringkv/bulk_remove.h"
+#include "ringkv/text.h"
+#include "tools/common/units.h"
+#include "tools/kvctl/files/loader.h"
+#include "tools/kvctl/files/preflight.h"
+#include "tools/kvctl/redis/report.h"
+#include "tools/kvctl/redis/servers.h"
+#include "tools/kvctl/redis/stored_keys.h"
+#include "tools/kvctl/verbs.h"
+
+namespace ringkv::tools {
+namespace {
+
+// Asks each server about the keys that the earlier ones have redirected.
+Result<std::vector<std::string>> absent_keys(std::vector<RedisConnection>& connections,
+                                             std::vector<std::string> keys, size_t prefix_bytes) {
+  std::vector<std::string> absent;
+  for (RedisConnection& connection : connections) {
+    std::vector<RedisCommand> commands;
+    for (const std::string& key : keys)
+      commands.push_back({"EXISTS", std::string_view(key).substr(prefix_bytes)});
+    const Result<std::vector<RedisReply>> replies = connection.pipeline(commands);
+    if (!replies.ok()) return replies.status();
+    std::vector<std::string> elsewhere;
+    for (size_t i = 0; i < keys.size(); ++i) {
+      const RedisReply& reply = (*replies)[i];
+      if (reply.is_error("MOVED") && &connection != &connections.back())
+        elsewhere.push_back(keys[i]);
+      else if (reply.kind != RedisReply::Kind::kNumber)
+        return connection.unexpected("EXISTS", reply);
+      else if (reply.number == 0)
+        absent.push_back(keys[i]);
+    }
+    keys = std::move(elsewhere);
+  }
+  return absent;
+}
+
+Result<ExportPage> export_with_retries(Store& store, const ExportOptions& options) {
+  const LoaderLimits limits;
+  for (uint32_t tries = 1;; ++tries) {
+    Result<ExportPage> page = WholeKeys(store).export_page(options);
+    if (!may_pass(page.status()) || tries == limits.tries_max) return page;
+    std::this_thread::sleep_for(limits.retry_after);
+  }
+}
+
+class RedisLoad {
+ public:
+  // A dry run has a session only with --mode exact.
+  RedisLoad(const LoadRedisVerb& verb, std::vector<RedisServer> servers, Session* session)
+      : verb_(verb),
+        servers_(std::move(servers)),
+        session_(session),
+        clock_(session != nullptr ? clock_of_cluster(*session) : SurveyedClock()),
+        report_(verb) {
+    for (const RedisServer& server : servers_) keys_expected_ += server.keys;
+    if (session == nullptr || verb.dry_run) return;
+    loader_.emplace(
+        session->store(), session->put_options(), LoaderLimits(),
+        [this](const Position&, const std::string& key, const Status& why) {
+          report_.refuse(key, why.message());
+        },
+        clock_);
+  }
+
+  int run() {
+    Status status = report_.flush();
+    if (status.ok() && session_ != nullptr) status = note_stored_keys();
+    if (!status.ok()) return fail(status);
+    for (size_t i = 0; i < servers_.size() && status.ok(); ++i) status = copy(servers_[i]);
+    // The cluster's failure goes first, because its exit code says whether something may have been written.
+    if (const Status finished = finish_writes(); !finished.ok()) status = finished;
+    if (status.ok()) status = conclude();
+    if (status.ok()) status = report_.flush();
+    if (status.ok() && verb_.dry_run) report_.print_assessment(usage_);
+    report_.print_summary(status.ok());
+    if (status.ok()) return report_.counts.refused == 0 ? kDone : kWrongUse;
+    report_.say(status.to_string());  // not fail(): a load has no --op-id
+    return exit_code_of(status);
+  }
+
+ private:
+  // `visit` returns false to end the walk early.
+  Status walk_bucket(const std::string& phase, bool values,
+                     const std::function<Result<bool>(const ExportPage&)>& visit) {
+    ExportOptions options{.bucket = session_->target().bucket,
+                          .prefix = verb_.key_prefix,
+                          .values = values,
+                          .all_acknowledged = true,
+                          .timeout = session_->target().timeout,
+                          .allow_ordered = true};
+    uint64_t keys = 0;
+    do {
+      const Result<ExportPage> page = export_with_retries(session_->store(), options);
+      if (!page.ok()) return page.status();
+      if (const Result<bool> more = visit(*page); !more.ok() || !*more) return more.status();
+      keys += page->keys.size();
+      report_.progress.update(phase + ": " + counted(keys, "key"), std::nullopt);
+      options.after = page->after;
+    } while (!options.after.empty());
+    return {};
+  }
+
+  Status note_stored_keys() {
+    Status status = walk_bucket("reading the bucket", /*values=*/true, [this](const ExportPage& page) {
+      if (!page.degraded.empty()) return true;  // Its values may be stale, so its keys are written again.
+      for (const ExportedKey& key : page.keys) stored_.add(key.whole);
+      return !stored_.is_full();
+    });
+    stored_.sort();
+    return status;
+  }
+
+  Status copy(const RedisServer& server) {
+    Result<RedisConnection> connection = connect_again(server, verb_.source);
+    if (!connection.ok()) return connection.status();
+    if (!server.other_databases.empty())
+      report_.say("note: the source also has keys in " + short_list(server.other_databases) +
+                  "; each database needs its own load");
+    if (verb_.dry_run) {
+      const Result<RedisReply> statistics =
+          connection->call({"INFO", "commandstats"}, RedisReply::Kind::kText);
+      if (!statistics.ok()) return statistics.status();
+      usage_.add(statistics->text);
+    }
+    return RedisScanner(*connection, clock_, [this](RedisKey key) { return take(std::move(key)); }).run();
+  }
+
+  Status take(RedisKey key) {
+    report_.count(key);
+    const uint64_t number = report_.counts.read.lines;
+    report_.progress.update(
+        "reading the source: " + counted(number, "key"),
+        static_cast<double>(number) / static_cast<double>(std::max(number, keys_expected_)));
+    if (key.state == RedisKey::State::kGone) return {};
+    std::string name = key.entry.key;
+    key.entry.key.insert(0, verb_.key_prefix);
+    const Status fit =
+        key.state == RedisKey::State::kGood ? check_entry(key.entry) : invalid_argument(key.fault);
+    if (!fit.ok()) {
+      report_.refuse(name, fit.message());
+      return {};
+    }
+    report_.warn_if_large(key.entry);
+    if (stored_.take_match(key.entry)) {
+      ++report_.counts.unchanged;
+      return {};
+    }
+    if (loader_) return loader_->add({.row = number}, std::move(key.entry), std::move(name));
+    ++report_.counts.stored;
+    return {};
+  }
+
+  Status finish_writes() {
+    if (!loader_) return {};
+    Status status = loader_->finish();
+    report_.counts.stored = loader_->stored();
+    if (loader_->has_replaced_imports())
+      report_.say("note: the cluster could not take imports, so puts with a ttl took their place");
+    return status;
+  }
+
+  Status conclude() {
+    std::vector<RedisConnection> connections;
+    for (const RedisServer& server : servers_) {
+      Result<RedisConnection> connection = connect_again(server, verb_.source);
+      if (!connection.ok()) return connection.status();
+      connections.push_back(*std::move(connection));
+    }
+    if (!verb_.exact) return {};
+    if (const uint64_t unread = report_.counts.unread; unread > 0)
+      return unavailable("nothing was deleted, because " + counted(unread, "key") + " could not be read");
+    return walk_bucket("looking for deleted keys", /*values=*/false,
+                       [&](const ExportPage& page) -> Result<bool> {
+                         if (Status status = remove_absent(connections, page); !status.ok()) return status;
+                         return true;
+                       });
+  }
+
+  Status remove_absent(std::vector<RedisConnection>& connections, const ExportPage& page) {
+    if (report_.counts.read.lines == 0 && !page.keys.empty())
+      return invalid_argument(
+          "nothing was deleted, because the source is empty; check the URL and its database");
+    std::vector<std::string> keys;
+    for (const ExportedKey& key : page.keys) keys.push_back(key.whole.key);
+    const Result<std::vector<std::string>> absent =
+        absent_keys(connections, std::move(keys), verb_.key_prefix.size());
+    if (!absent.ok()) return absent.status();
+    const RemoveOptions options{.bucket = session_->target().bucket, .timeout = session_->target().timeout};
+    Status status = verb_.dry_run ? Status() : remove_keys(session_->store(), *absent, options);
+    if (status.ok()) report_.counts.deleted += absent->size();
+    return status;
+  }
+
+  const LoadRedisVerb& verb_;
+  const std::vector<RedisServer> servers_;
+  Session* const session_;
+  const SurveyedClock clock_;
+  uint64_t keys_expected_ = 0;
+  RedisReport report_;
+  CommandUsage usage_;
+  StoredKeys stored_;
+  std::optional<Loader> loader_;  // Its destructor may use the report, so it is the last field.
+};
+
+}  // namespace
+
+int run(const Target& target, const LoadRedisVerb& verb) {
+  if (verb.exact && !verb.yes && !verb.dry_run) {
+    complain(
+        "nothing was changed; --mode exact deletes the keys that the source doesn't have. Repeat the command "
+        "with --dry-run to count them, or with --yes to load");
+    return kConditionNotMet;
+  }
+  std::signal(SIGPIPE, SIG_IGN);
+  Result<std::vector<RedisServer>> servers = find_servers(verb.source);
+  if (!servers.ok()) return fail(servers.status());
+  if (verb.dry_run && !verb.exact) return RedisLoad(verb, *std::move(servers), nullptr).run();
+  Result<Session> session = Session::open(target, /*routed=*/true);
+  Status status = session.ok() ? check_bucket(*session) : session.status();
+  if (status.ok() && verb.exact) status = warn_of_hints(*session, "the load can't see or delete keys");
+  if (!status.ok()) return fail(status);
+  return RedisLoad(verb, *std::move(servers), &*session).run();
+}
+
+}  // namespace ringkv::tools
