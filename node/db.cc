@@ -242,7 +242,10 @@ Result<Address> advertised_resp(const Options& options, const Address& listening
   Result<HostPort> address = host_port_from(listening);
   if (!address.ok()) return address.status();
   const bool is_wildcard = address->host == "0.0.0.0" || address->host == "::";
-  const Address& other = client.empty() ? peer : client;
+  // The client port listens on loopback by default, which other machines can't reach.
+  const bool is_local = options.advertised_client_address.empty() &&
+                        (client.starts_with("127.") || client.starts_with("[::1]"));
+  const Address& other = client.empty() || (is_local && !peer.empty()) ? peer : client;
   const Result<HostPort> named = host_port_from(is_wildcard ? other : options.resp_address);
   address->host = named.ok() ? named->host : "localhost";
   return address->to_text();

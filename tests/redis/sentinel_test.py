@@ -173,6 +173,7 @@ class WithTls(SentinelTest):
                 ("127.0.0.1", ("--advertise-client", "client.test:1"), "127.0.0.1", own),
                 ("0.0.0.0", ("--advertise-client", "client.test:1"), "client.test", own),
                 ("0.0.0.0", ("--advertise-resp", "[2001:db8::1]:9"), "2001:db8::1", 9),
+                ("0.0.0.0", ("--advertise-peer", "127.0.0.2:1"), "127.0.0.2", own),
                 ("0.0.0.0", (), "127.0.0.1", own)):
             with self.subTest(listening=listening, flags=flags):
                 self.node.end()
