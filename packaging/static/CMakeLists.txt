@@ -24,7 +24,8 @@ function(ringkv_static_program name)
     $<TARGET_FILE:ringkv_${name}> ${ARGN} $<TARGET_FILE:ringkv_command_line> $<TARGET_FILE:ringkv> ${archives})
   add_dependencies(${target} ${name})
   # tools/release reads the list of inputs to find the licences.
-  target_link_options(${target} PRIVATE -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections
+  # lld would link glibc's mallopt in spite of --wrap, and with it a second malloc.
+  target_link_options(${target} PRIVATE -fuse-ld=bfd -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections
     LINKER:--wrap=dlopen,--wrap=mallopt LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
 endfunction()
 
