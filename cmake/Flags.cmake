@@ -42,6 +42,11 @@ endif()
 
 # Position-independent code must not keep the compiler from inlining within a file: nobody replaces our functions.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
+# Nodes on different processors must compute the same results. By default, arm64 has an unsigned char, and rounds
+# a * b + c only once. -Wpsabi reports differences from GCC 9, which can't compile ringkv.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
+endif()
 # A field that a designated initializer leaves out has its default; GCC warns of it nevertheless.
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
 if(RINGKV_WERROR)

@@ -32,9 +32,9 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
-      - run: tools/release
-      # The licences of glibc, libcsv and BusyBox require their source beside the tarball and the image.
-      - run: tools/release --no-profile sources
+      - run: tools/release --arm64
+      # The GPL, the LGPL and the MPL require source code beside the tarball and the image.
+      - run: tools/release --no-profile --arm64 sources
       - uses: actions/upload-artifact@v4
         with:
           name: ringkv-release

@@ -6,12 +6,13 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from .architectures import Architecture
 from .archive import Entries, File
 from .commands import ROOT, ReleaseError, output_of
-from .licenses import Package, notices, owners
+from .licenses import Package, notices, owners, unpacked_owners
 
 # The linker doesn't see these libraries, because they are compiled from their headers.
-HEADER_LIBRARIES = [Path("/usr/include", header) for header in (
+HEADER_LIBRARIES = [Path("usr/include", header) for header in (
     "boost/version.hpp", "CLI/CLI.hpp", "fmt/core.h", "nlohmann/json.hpp", "spdlog/spdlog.h", "toml++/toml.h",
     "xxhash.h")]
 
@@ -28,17 +29,18 @@ def release_time() -> int:
     return int(given)
 
 
-def linked_system_files(program: Path) -> set[Path]:
+def linked_files(program: Path) -> set[Path]:
     """Reads the linker's list of inputs, which has an empty make rule for each."""
     lines = program.with_suffix(".inputs").read_text().splitlines()
     inputs = {Path(line.removesuffix(":")) for line in lines if line.endswith(":")}
     # Relative paths are our own files. Link-time optimisation adds temporary objects, which are gone by now.
-    return {path for path in inputs if path.is_absolute() and path.exists() and not path.is_relative_to(ROOT)}
+    return {path.resolve() for path in inputs if path.is_absolute() and path.exists()}
 
 
-def stripped(program: Path) -> File:
+def stripped(program: Path, architecture: Architecture) -> File:
+    strip = f"{architecture.machine}-linux-gnu-strip" if architecture.sysroot else "strip"
     with tempfile.TemporaryDirectory() as folder:
-        output_of("strip", "--strip-all", "-o", Path(folder, "stripped"), program)
+        output_of(strip, "--strip-all", "-o", Path(folder, "stripped"), program)
         return File(Path(folder, "stripped").read_bytes(), 0o755)
 
 
@@ -46,13 +48,18 @@ def stripped(program: Path) -> File:
 class Contents:
     version: str  # as in the names of the files
     time: int
+    architecture: Architecture
     programs: Sequence[Path]
 
     def stripped_programs(self) -> Entries:
-        return {program.name: stripped(program) for program in self.programs}
+        return {program.name: stripped(program, self.architecture) for program in self.programs}
 
     def packages(self) -> list[Package]:
-        return owners(set(HEADER_LIBRARIES).union(*map(linked_system_files, self.programs)))
+        root = (self.architecture.sysroot or Path("/")).resolve()
+        files = {root / header for header in HEADER_LIBRARIES}.union(*map(linked_files, self.programs))
+        in_sysroot = {path for path in files if self.architecture.sysroot and path.is_relative_to(root)}
+        installed = {path for path in files - in_sysroot if not path.is_relative_to(ROOT)}
+        return owners(installed) + unpacked_owners(root, in_sysroot)
 
     def text(self, template: str) -> File:
         text = string.Template(Path(__file__).with_name(template).read_text())

@@ -1,47 +1,20 @@
 """The container image, as an OCI layout in a tar archive. It has one layer and no base image.
 
-The archive also has the manifest.json of `docker save`, which names the same blobs. Docker's classic image store reads
-only that file.
+An archive of one architecture also has the manifest.json of `docker save`, which names the same blobs. Docker's classic
+image store reads only that file, which can't give one tag to several architectures.
 """
+import dataclasses
 import datetime
 import hashlib
 import json
+from collections.abc import Sequence
 from typing import Any
 
-from .archive import Entries, File, Folder, Link, below, compressed, tar
-from .commands import ROOT, ReleaseError, output_of
+from .archive import Entries, File, compressed, tar
 from .contents import Contents
-from .licenses import Package, unpacked
+from .image_files import CONTAINER, USER, root_files
 
-CONTAINER = ROOT / "packaging/container"
-BUSYBOX = ROOT / "build/busybox-static"
-# The id is fixed, so that every later image can open the same volume.
-USER = 7400
 MEDIA_TYPE = "application/vnd.oci.image."
-
-
-def busybox_package() -> Package:
-    if not BUSYBOX.exists():
-        raise ReleaseError(f"{BUSYBOX} is missing; run tools/install-packages release")
-    return unpacked(BUSYBOX)
-
-
-def shell() -> Entries:
-    program = next(path for path in (BUSYBOX / "bin/busybox", BUSYBOX / "usr/bin/busybox") if path.exists())
-    applets: Entries = {name: Link("busybox") for name in output_of(program, "--list").split()}
-    return applets | {"busybox": File(program.read_bytes(), 0o755)}
-
-
-def root_files(contents: Contents) -> Entries:
-    licenses = contents.licenses(busybox_package())
-    programs = contents.stripped_programs() | {"start-node": File((CONTAINER / "start-node").read_bytes(), 0o755)}
-    users = f"root:x:0:0::/:/bin/sh\nringkv:x:{USER}:{USER}::/var/lib/ringkv:/bin/nologin\n"
-    return below("bin", shell()) | below("usr/local/bin", programs) | below("usr/share/doc/ringkv", licenses) | {
-        "etc/passwd": File(users.encode()),
-        "etc/group": File(f"root:x:0:\nringkv:x:{USER}:\n".encode()),
-        "tmp": Folder(0o1777),
-        # Docker gives a new volume the owner and the mode of this folder.
-        "var/lib/ringkv": Folder(0o700, USER)}
 
 
 def digest_of(content: bytes) -> str:
@@ -60,31 +33,64 @@ def encoded(document: object) -> bytes:
     return json.dumps(document, sort_keys=True, separators=(",", ":")).encode()
 
 
-def configuration(contents: Contents, architecture: str, plain_layer: bytes) -> bytes:
+def configuration(contents: Contents, plain_layer: bytes) -> bytes:
     created = datetime.datetime.fromtimestamp(contents.time, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     settings = json.loads((CONTAINER / "image.json").read_text())
     settings["Labels"]["org.opencontainers.image.version"] = contents.version
-    return encoded({"architecture": architecture, "os": "linux", "created": created,
+    return encoded({"architecture": contents.architecture.name, "os": "linux", "created": created,
                     "config": settings | {"User": f"{USER}:{USER}"},
                     "rootfs": {"type": "layers", "diff_ids": [digest_of(plain_layer)]},
                     "history": [{"created": created, "created_by": "tools/release"}]})
 
 
-def image(contents: Contents, architecture: str) -> bytes:
-    tags = (contents.version.partition("-")[0], "latest")
+@dataclasses.dataclass(frozen=True)
+class Image:
+    contents: Contents
+    layer: bytes
+    config: bytes
+    manifest: bytes
+
+    def blobs(self) -> list[bytes]:
+        return [self.layer, self.config, self.manifest]
+
+    def index_entry(self) -> dict[str, Any]:
+        platform = {"architecture": self.contents.architecture.name, "os": "linux"}
+        return descriptor(self.manifest, "manifest.v1+json") | {"platform": platform}
+
+    def tags(self) -> list[str]:
+        return [self.contents.version.partition("-")[0], "latest"]
+
+
+def image_of(contents: Contents) -> Image:
     plain_layer = tar(root_files(contents), contents.time)
     layer = compressed(plain_layer)
-    config = configuration(contents, architecture, plain_layer)
+    config = configuration(contents, plain_layer)
     manifest = encoded({"schemaVersion": 2, "mediaType": MEDIA_TYPE + "manifest.v1+json",
                         "config": descriptor(config, "config.v1+json"),
                         "layers": [descriptor(layer, "layer.v1.tar+gzip")]})
-    tagged = [descriptor(manifest, "manifest.v1+json") | {
-        "platform": {"architecture": architecture, "os": "linux"},
-        "annotations": {"org.opencontainers.image.ref.name": tag,
-                        "io.containerd.image.name": f"docker.io/library/ringkv:{tag}"}} for tag in tags]
-    files = {path_of(blob): blob for blob in (layer, config, manifest)} | {
-        "oci-layout": encoded({"imageLayoutVersion": "1.0.0"}),
-        "index.json": encoded({"schemaVersion": 2, "mediaType": MEDIA_TYPE + "index.v1+json", "manifests": tagged}),
-        "manifest.json": encoded([{"Config": path_of(config), "Layers": [path_of(layer)],
-                                   "RepoTags": [f"ringkv:{tag}" for tag in tags]}])}
-    return tar({name: File(content) for name, content in files.items()}, contents.time)
+    return Image(contents, layer, config, manifest)
+
+
+def index_of(entries: list[dict[str, Any]]) -> bytes:
+    return encoded({"schemaVersion": 2, "mediaType": MEDIA_TYPE + "index.v1+json", "manifests": entries})
+
+
+def layout(top: dict[str, Any], tags: list[str], blobs: list[bytes]) -> Entries:
+    tagged = [top | {"annotations": {"org.opencontainers.image.ref.name": tag,
+                                     "io.containerd.image.name": f"docker.io/library/ringkv:{tag}"}} for tag in tags]
+    return {"oci-layout": File(encoded({"imageLayoutVersion": "1.0.0"})), "index.json": File(index_of(tagged)),
+            **{path_of(blob): File(blob) for blob in blobs}}
+
+
+def image_archive(image: Image) -> bytes:
+    files = layout(image.index_entry(), image.tags(), image.blobs())
+    files["manifest.json"] = File(encoded([{"Config": path_of(image.config), "Layers": [path_of(image.layer)],
+                                            "RepoTags": [f"ringkv:{tag}" for tag in image.tags()]}]))
+    return tar(files, image.contents.time)
+
+
+def multiarch_archive(images: Sequence[Image]) -> bytes:
+    """Each tag names one index of all the images, so that a registry gives each machine its own."""
+    index = index_of([image.index_entry() for image in images])
+    blobs = [index, *(blob for image in images for blob in image.blobs())]
+    return tar(layout(descriptor(index, "index.v1+json"), images[0].tags(), blobs), images[0].contents.time)

@@ -44,9 +44,18 @@ def owners(paths: Iterable[Path | str]) -> list[Package]:
                   for name in names)
 
 
-def unpacked(folder: Path) -> Package:
-    """Returns the package that tools/install-packages has unpacked into `folder`."""
-    return package_of((folder / "package").read_text(), folder)
+def unpacked(root: Path, name: str) -> Package:
+    """Returns a package that unpack.py has put into `root`."""
+    return package_of((root / f"packages/{name}.version").read_text(), root)
+
+
+def unpacked_owners(root: Path, paths: Iterable[Path]) -> list[Package]:
+    """Returns the packages in `root` that contain these files."""
+    names = {line: files.stem for files in root.glob("packages/*.list") for line in files.read_text().splitlines()}
+    try:
+        return sorted({unpacked(root, names[f"./{path.relative_to(root)}"]) for path in paths})
+    except KeyError as error:
+        raise ReleaseError(f"{error} in {root} belongs to no Debian package, so its licence is unknown") from None
 
 
 def notices(packages: Iterable[Package]) -> dict[str, bytes]:

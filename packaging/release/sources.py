@@ -1,36 +1,29 @@
-"""The source code that the LGPL and the GPL require beside the tarball and the image."""
-import getpass
+"""The source code that the LGPL, the GPL and the MPL require beside the tarball and the image."""
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from .apt import PrivateApt
+from .architectures import native
 from .archive import Entries, File, below, files_in, tar
 from .commands import ROOT, ReleaseError, output_of
 from .contents import Contents
-from .image import busybox_package
+from .image_files import image_packages
 
-COPYLEFT_SOURCES = {"glibc", "libcsv"}
+COPYLEFT_SOURCES = {"glibc", "libcsv", "busybox", "ca-certificates", "golang-github-hashicorp-golang-lru",
+                    "golang-github-juju-ratelimit"}
 
 
 def debian_sources(wanted: Iterable[str]) -> Entries:
-    """Downloads NAME=VERSION from this machine's mirrors. It leaves the machine's own apt settings and lists alone."""
-    mirrors = output_of("apt-get", "indextargets", "--format", "deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)",
-                        "Origin: Debian", "Created-By: Packages")
-    with tempfile.TemporaryDirectory() as name:
-        scratch = Path(name)
-        for folder in ("lists/partial", "cache", "parts", "downloads"):
-            (scratch / folder).mkdir(parents=True)
-        (scratch / "sources.list").write_text("\n".join(sorted(set(mirrors.splitlines()))) + "\n")
-        apt = ("apt-get", "-qq", f"-oDir::Etc::SourceList={scratch}/sources.list",
-               f"-oDir::Etc::SourceParts={scratch}/parts", f"-oDir::State::Lists={scratch}/lists",
-               f"-oDir::Cache={scratch}/cache", f"-oAPT::Sandbox::User={getpass.getuser()}")
-        output_of(*apt, "update")
+    """Downloads each NAME=VERSION."""
+    with tempfile.TemporaryDirectory() as scratch:
+        apt = PrivateApt(Path(scratch), "deb-src", native().name)
         try:
-            output_of(*apt, "source", "--download-only", "--only-source", *wanted, folder=scratch / "downloads")
+            apt.get("source", "--download-only", "--only-source", *wanted)
         except ReleaseError as error:
-            raise ReleaseError(f"{error}\nMirrors drop old versions. Upgrade these packages, remove "
-                               "build/busybox-static and build/*/static, and make the release again.") from None
-        return files_in(scratch / "downloads")
+            raise ReleaseError(f"{error}\nMirrors drop old versions. Upgrade these packages, remove build/image-*, "
+                               "build/*arm64 and build/*/static, and make the release again.") from None
+        return files_in(apt.downloads)
 
 
 def own_source() -> Entries:
@@ -39,9 +32,9 @@ def own_source() -> Entries:
             for path in paths if path.is_file()}
 
 
-def sources(contents: Contents) -> bytes:
-    packages = [package for package in contents.packages() if package.source in COPYLEFT_SOURCES]
-    busybox = busybox_package()
-    wanted = {f"{package.source}={package.source_version}" for package in (*packages, busybox)}
+def sources(builds: Sequence[Contents]) -> bytes:
+    packages = [package for build in builds for package in (*build.packages(), *image_packages(build.architecture))]
+    wanted = {f"{package.source}={package.source_version}" for package in packages
+              if package.source in COPYLEFT_SOURCES}
     entries = below("ringkv", own_source()) | below("debian", debian_sources(sorted(wanted)))
-    return tar(below(f"ringkv-{contents.version}-sources", entries), contents.time)
+    return tar(below(f"ringkv-{builds[0].version}-sources", entries), builds[0].time)

@@ -5,9 +5,9 @@ from .contents import Contents
 
 
 def systemd_files() -> Entries:
-    """/usr/bin belongs to the distribution's packages, so these units start the program in /usr/local/bin."""
-    return {path.name: File(path.read_bytes().replace(b"/usr/bin/kvnode", b"/usr/local/bin/kvnode"))
-            for path in (*ROOT.glob("packaging/*.service"), ROOT / "packaging/kvnode.toml")}
+    """/usr/bin belongs to the distribution's packages, so these units start the programs in /usr/local/bin."""
+    return {path.name: File(path.read_bytes().replace(b"/usr/bin/kv", b"/usr/local/bin/kv"))
+            for ending in ("service", "timer", "toml", "env") for path in ROOT.glob(f"packaging/*.{ending}")}
 
 
 def tarball(contents: Contents) -> bytes:

@@ -9,6 +9,7 @@ import platform
 import re
 import shutil
 import signal
+import ssl
 import subprocess
 import tarfile
 import tempfile
@@ -19,6 +20,7 @@ from private_network import NAME_SERVER, PrivateNetwork
 from processes import DONE, FORBIDDEN, LONG, ROOT, WAIT_S, WRONG_USE, wait_until
 
 DIST = pathlib.Path(os.environ.get("RINGKV_DIST", ROOT / "build/dist")).resolve()
+TARBALL = f"*-linux-{platform.machine()}.tar.gz"
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
 HOSTS = {f"n{number}.kv.test": f"10.56.0.{number}" for number in (1, 2, 3)}
 PROGRAMS = ("kvbench", "kvctl", "kvnode")
@@ -75,8 +77,7 @@ class ReleaseCase(unittest.TestCase):
 class TarballCase(ReleaseCase):
     def setUp(self):
         super().setUp()
-        output_of(["tar", "--extract", "--strip-components=1", "--file", dist_file("*-linux-*.tar.gz")],
-                  cwd=self.folder)
+        output_of(["tar", "--extract", "--strip-components=1", "--file", dist_file(TARBALL)], cwd=self.folder)
 
 
 class TarballFiles(TarballCase):
@@ -103,6 +104,8 @@ class TarballFiles(TarballCase):
         self.assertIn("install bin/* /usr/local/bin/", (self.folder / "README.md").read_text())
         for unit in ("kvnode.service", "kvnode@.service"):
             self.assertIn("\nExecStart=/usr/local/bin/kvnode ", (self.folder / "systemd" / unit).read_text())
+        self.assertIn("=/usr/local/bin/kvctl ", (self.folder / "systemd/ringkv-backup.service").read_text())
+        self.assertLessEqual({"ringkv-backup.timer", "backup.env"}, set(os.listdir(self.folder / "systemd")))
 
     def test_the_chart_is_complete(self):
         output_of(["diff", "--recursive", ROOT / "packaging/helm", self.folder / "helm"])
@@ -216,7 +219,8 @@ class BareRoot(TarballCase):
 class Image(ReleaseCase):
     def setUp(self):
         super().setUp()
-        self.archive = dist_file("*-image-*.tar")
+        architecture = output_of(["dpkg", "--print-architecture"]).strip()
+        self.archive = dist_file(f"*-image-{architecture}.tar")
 
     def configuration(self, image):
         return json.loads(output_of(["skopeo", "inspect", "--config", "--raw", image]))
@@ -241,9 +245,10 @@ class Image(ReleaseCase):
         self.assertEqual([(entry.name, entry.uid, entry.gid) for entry in entries if entry.uid or entry.gid],
                          [("var/lib/ringkv", 7400, 7400)])
         self.assertEqual([entry.name for entry in entries if entry.mode & 0o6022 and not entry.issym()], ["tmp"])
-        self.assertIn("usr/share/doc/ringkv/licenses/busybox.txt", [entry.name for entry in entries])
+        for source in ("busybox", "restic", "golang-github-minio-minio-go-v7", "ca-certificates"):
+            self.assertIn(f"usr/share/doc/ringkv/licenses/{source}.txt", [entry.name for entry in entries])
 
-    def test_a_node_and_its_health_check_run_in_it_without_root(self):
+    def test_a_node_its_health_check_and_restic_run_in_it_without_root(self):
         for name in ("layout", "volume"):
             (self.folder / name).mkdir()
         output_of(["tar", "--extract", "--file", self.archive], cwd=self.folder / "layout")
@@ -285,6 +290,10 @@ class Image(ReleaseCase):
         self.assertEqual(engine.wait(WAIT_S), DONE)
         start_node()
         self.assertEqual(self.succeed(container("kvctl", "get", "greeting")), "hello")
+
+        self.succeed(container("env", "RESTIC_PASSWORD=secret", "restic", "init", "--repo", f"{volume}/repository"))
+        trusted = ssl.create_default_context(cafile=root / "etc/ssl/certs/ca-certificates.crt")
+        self.assertIn("Amazon Root CA 1", str(trusted.get_ca_certs()))
 
 
 if __name__ == "__main__":

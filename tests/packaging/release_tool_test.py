@@ -83,6 +83,7 @@ class Release(unittest.TestCase):
     def test_wrong_input_is_named(self):
         self.assertIn("unknown option or part rpm", self.release("rpm", code=WRONG_USE))
         self.assertEqual(self.calls, [])
+        self.assertIn("--arm64 needs", self.release("--arm64", "debs", code=WRONG_USE))
         self.assertIn("SOURCE_DATE_EPOCH is 'today'", self.release("tarball", code=1, SOURCE_DATE_EPOCH="today"))
 
     @unittest.skipUnless(shutil.which("dpkg-query"), "needs Debian's packages")
