@@ -10,7 +10,7 @@
 #include "client/backup/copy_run.h"
 #include "client/backup/parent_choice.h"
 #include "client/backup/prune.h"
-#include "ringkv/backup.h"
+#include "ringkv/backup_steps.h"
 #include "ringkv/version.h"
 
 namespace ringkv {
@@ -168,7 +168,8 @@ Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoi
 }  // namespace
 }  // namespace backup
 
-Result<BackupReport> create_backup(Store& store, const std::string& directory, const BackupOptions& options) {
+Result<BackupReport> create_unnoted_backup(Store& store, const std::string& directory,
+                                           const BackupOptions& options) {
   // The cluster is asked first, so that a wrong bucket or a refused login leaves no directory behind.
   const Result<Survey> cluster = backup::survey_any_member(store, options);
   if (!cluster.ok()) return cluster.status();
@@ -181,13 +182,21 @@ Result<BackupReport> create_backup(Store& store, const std::string& directory, c
   if (!report.ok()) return report;
   if (std::string warning = backup::clock_warning(clock); !warning.empty())
     report->backup.warnings.push_back(std::move(warning));
-  if (!options.bucket) {
-    const Status told = WholeKeys(store).note_backup(report->backup.started_at_ms, options.timeout);
-    if (!told.ok())
-      report->backup.warnings.push_back(cat("the cluster couldn't be told of this backup: ", told.message()));
-  }
   if (options.keep != 0)
     report->pruned = backup::prune(*opened, {options.keep, options.on_progress}, clock.now_ms());
+  return report;
+}
+
+void note_backup(Store& store, BackupInfo& backup, const BackupOptions& options) {
+  if (backup.bucket) return;
+  const Status told = WholeKeys(store).note_backup(backup.started_at_ms, options.timeout);
+  if (!told.ok())
+    backup.warnings.push_back(cat("the cluster couldn't be told of this backup: ", told.message()));
+}
+
+Result<BackupReport> create_backup(Store& store, const std::string& directory, const BackupOptions& options) {
+  Result<BackupReport> report = create_unnoted_backup(store, directory, options);
+  if (report.ok()) note_backup(store, report->backup, options);
   return report;
 }
 

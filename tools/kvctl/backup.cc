@@ -1,13 +1,16 @@
 // backup create, list, verify and prune.
 #include "ringkv/backup.h"
 
+#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
+#include "ringkv/backup_steps.h"
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/backup_progress.h"
+#include "tools/kvctl/repository/snapshots.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/text/table.h"
 #include "tools/kvctl/verbs.h"
@@ -56,6 +59,45 @@ Row backup_row(const BackupInfo& backup) {
           !backup.damage.empty() ? "damaged" : (backup.degraded ? "degraded" : "complete")};
 }
 
+// `snapshot` is empty without --upload.
+int report_creation(const Target& target, const BackupReport& report, const std::string& snapshot) {
+  if (report.resumed) complain("continued the interrupted backup " + report.backup.id);
+  print_backup_warnings(report.backup);
+  if (snapshot.empty()) {
+    line_out(target.json ? to_json(report) : created_text(report));
+  } else {
+    auto document = nlohmann::ordered_json::parse(to_json(report));
+    document["snapshot"] = snapshot;
+    line_out(target.json ? document.dump() : created_text(report) + ", uploaded as snapshot " + snapshot);
+  }
+  flush_out();
+  if (!report.pruned) return kDone;
+  if (!report.pruned->ok()) complain("the backup is complete, but pruning has failed");
+  return report_pruning(target, *report.pruned);
+}
+
+int create_and_upload(Session& session, const CreateBackupVerb& verb, const BackupOptions& options,
+                      BackupMeter& meter) {
+  const Result<Upload> upload = Upload::prepare(verb.upload, verb.directory);
+  if (!upload.ok()) return fail(upload.status());
+  Result<BackupReport> report = create_unnoted_backup(session.store(), verb.directory, options);
+  const Result<std::string> snapshot =
+      report.ok() ? upload->send(report->backup, options.on_progress) : report.status();
+  meter.clear();
+  if (!snapshot.ok()) {
+    if (report.ok()) complain("backup " + report->backup.id + " was made, but not uploaded");
+    return fail(snapshot.status());
+  }
+  note_backup(session.store(), report->backup, options);
+  const int exit_code = report_creation(session.target(), *report, *snapshot);
+  const Status removed =
+      options.keep == 0 ? Status() : upload->remove_old(report->backup, *snapshot, options.keep);
+  if (removed.ok()) return exit_code;
+  complain("the backup is uploaded, but old snapshots stay until a later run: " + removed.message());
+  // A lock is normal after another machine's upload was killed, and a failed job would only be repeated.
+  return removed.code() == StatusCode::kOverloaded ? exit_code : kFailed;
+}
+
 }  // namespace
 
 int run(Session& session, const CreateBackupVerb& verb) {
@@ -63,16 +105,10 @@ int run(Session& session, const CreateBackupVerb& verb) {
   BackupOptions options = verb.options;
   options.timeout = session.target().timeout;
   options.on_progress = meter.callback();
+  if (!verb.upload.repository.empty()) return create_and_upload(session, verb, options, meter);
   const Result<BackupReport> report = create_backup(session.store(), verb.directory, options);
   meter.clear();
-  if (!report.ok()) return fail(report.status());
-  if (report->resumed) complain("continued the interrupted backup " + report->backup.id);
-  print_backup_warnings(report->backup);
-  line_out(session.target().json ? to_json(*report) : created_text(*report));
-  const std::optional<Result<PruneReport>>& pruned = report->pruned;
-  if (!pruned) return kDone;
-  if (!pruned->ok()) complain("the backup is complete, but pruning has failed");
-  return report_pruning(session.target(), *pruned);
+  return report.ok() ? report_creation(session.target(), *report, "") : fail(report.status());
 }
 
 int run(const Target& target, const ListBackupsVerb& verb) {

@@ -4,10 +4,12 @@
 #include <cstdlib>
 #include <string>
 
+#include "ringkv/backup_steps.h"
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/backup_progress.h"
 #include "tools/kvctl/files/preflight.h"
+#include "tools/kvctl/repository/snapshots.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/text/terminal_text.h"
 #include "tools/kvctl/verbs.h"
@@ -70,6 +72,10 @@ int run(Session& session, const RestoreVerb& verb) {
         "with --dry-run to count them, or with --yes to restore");
     return kConditionNotMet;
   }
+  if (!verb.download.repository.empty()) {
+    if (Status status = download_snapshot(verb.download, verb.snapshot, verb.directory); !status.ok())
+      return fail(status);
+  }
   if (Status status = warn_of_unseen_writes(session); !status.ok()) return fail(status);
   BackupMeter meter;
   options.timeout = session.target().timeout;
@@ -81,7 +87,9 @@ int run(Session& session, const RestoreVerb& verb) {
   };
   if (options.progress_directory.empty())
     options.on_warning("this restore can't be resumed if it is interrupted: set XDG_STATE_HOME or HOME");
-  const RestoreReport report = restore_backup(session.store(), verb.directory, options);
+  const RestoreReport report = verb.since.empty()
+                                   ? restore_backup(session.store(), verb.directory, options)
+                                   : restore_changes(session.store(), verb.directory, verb.since, options);
   meter.clear();
   if (report.id.empty()) return fail(report.status);
   for (const RestoreFailure& failure : report.failures)

@@ -1,6 +1,7 @@
 #include "client/backup/format/slice_reader.h"
 
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "base/check.h"
@@ -53,9 +54,10 @@ class SliceReader::Source {
   uint64_t gone_ = 0;
 };
 
-SliceReader::SliceReader(const Chain& chain, uint32_t slice) : directory_(chain.directory) {
+SliceReader::SliceReader(const Chain& chain, uint32_t slice, size_t backups_skipped)
+    : directory_(chain.directory), returns_gone_(backups_skipped > 0) {
   const Separators separators = chain.separators();
-  for (const Manifest& manifest : chain.manifests) {
+  for (const Manifest& manifest : std::span(chain.manifests).subspan(backups_skipped)) {
     const std::optional<SliceFile>& recorded = manifest.slices.at(slice).file;
     if (!recorded) continue;
     const std::string name = manifest.id + '/' + file_name_of(slice);
@@ -85,7 +87,7 @@ const LineHead* SliceReader::next() {
       if (source.get() == current_ || source->head() == nullptr) continue;
       if (source->head()->position == current_->head()->position) advance(*source);
     }
-    if (status_.ok() && !current_->head()->is_gone()) return current_->head();
+    if (status_.ok() && (returns_gone_ || !current_->head()->is_gone())) return current_->head();
   }
   return nullptr;
 }

@@ -23,8 +23,9 @@ namespace ringkv::backup {
 
 class SliceReader {
  public:
-  // The chain must have no damage. It need not outlive the reader.
-  SliceReader(const Chain& chain, uint32_t slice);
+  // The chain must have no damage. It need not outlive the reader. If it skips the chain's first backups, the
+  // reader returns what the others have changed, including the keys that are gone.
+  SliceReader(const Chain& chain, uint32_t slice, size_t backups_skipped = 0);
   ~SliceReader();
   SliceReader(const SliceReader&) = delete;
   SliceReader& operator=(const SliceReader&) = delete;
@@ -45,6 +46,7 @@ class SliceReader {
   void fail(const std::string& file, const Status& why);
 
   const std::string directory_;
+  const bool returns_gone_;
   std::vector<std::unique_ptr<Source>> sources_;  // oldest first
   Source* current_ = nullptr;
   Status status_;

@@ -16,6 +16,7 @@
 #include "client/backup/restore/restore_journal.h"
 #include "client/backup/restore/restore_writer.h"
 #include "ringkv/admin.h"
+#include "ringkv/backup_steps.h"
 #include "util/local_path.h"
 
 namespace ringkv::backup {
@@ -81,7 +82,8 @@ class RestoreRun {
     if (Status status = prepare_target(); !status.ok()) return status;
     report_.id = chain_.newest().id;
     Status status = write_keys();
-    if (status.ok() && options_.mode == RestoreMode::kExact) status = delete_other_keys();
+    if (status.ok() && options_.mode == RestoreMode::kExact && selection_.backups_skipped == 0)
+      status = delete_other_keys();
     writer_.drain();
     if (!report_.failures.empty()) return failure_summary(status);
     if (status.ok()) journal_.remove();
@@ -168,10 +170,12 @@ class RestoreRun {
       const Action action = action_for(key, progress.keys);
       progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(key.whole),
                   key.share_done};
-      if (key.whole.siblings.empty()) {
-        ++report_.expired;
-      } else {
+      if (!key.whole.siblings.empty()) {
         writer_.add(action, std::move(key));
+      } else if (selection_.backups_skipped > 0) {
+        writer_.add(Action::kDelete, std::move(key));
+      } else {
+        ++report_.expired;
       }
       if (std::chrono::steady_clock::now() >= journal_due) {
         writer_.drain();
@@ -273,8 +277,8 @@ class RestoreRun {
   RestoreWriter writer_;
 };
 
-Status verify_and_restore(Store& store, const std::string& path, const RestoreOptions& options,
-                          RestoreReport& report) {
+Status verify_and_restore(Store& store, const std::string& path, const std::optional<std::string>& since,
+                          const RestoreOptions& options, RestoreReport& report) {
   if (Status status = check_restore_options(options); !status.ok()) return status;
   if (Status status = check_local_path(options.progress_directory); !status.ok()) return status;
   const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
@@ -291,6 +295,15 @@ Status verify_and_restore(Store& store, const std::string& path, const RestoreOp
   if (!selection.ok()) return selection.status();
   if (options.bucket && options.into) selection->buckets[*options.bucket] = *options.into;
   selection->prefix = options.prefix;
+  if (since) {
+    const auto& all = chain->manifests;
+    const auto base =
+        std::find_if(all.begin(), all.end(), [&](const Manifest& one) { return one.id == *since; });
+    if (base == all.end() || *since == *id)
+      return invalid_argument(
+          cat("backup ", *id, " doesn't rest on ", display_key(*since), "; leave out --since"));
+    selection->backups_skipped = base - all.begin() + 1;
+  }
   // The verification may have taken hours.
   survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
@@ -319,7 +332,17 @@ std::string_view name_of(RestoreMode mode) {
 
 RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options) {
   RestoreReport report;
-  report.status = backup::verify_and_restore(store, directory, options, report);
+  report.status = backup::verify_and_restore(store, directory, std::nullopt, options, report);
+  return report;
+}
+
+RestoreReport restore_changes(Store& store, const std::string& directory, const std::string& since,
+                              RestoreOptions options) {
+  if (options.mode != RestoreMode::kExact || options.shift_expiry)
+    return {invalid_argument("--since needs --mode exact, and can't be used with --shift-expiry")};
+  options.progress_directory.clear();  // A journal counts the keys of the whole backup.
+  RestoreReport report;
+  report.status = backup::verify_and_restore(store, directory, since, options, report);
   return report;
 }
 

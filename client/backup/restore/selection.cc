@@ -60,7 +60,7 @@ Status walk_selection(const Chain& chain, const Selection& selection, const Toke
   const std::set<std::string> moved = moved_buckets(chain, selection);
   const TokenSpan read = moved.empty() ? span : TokenSpan{};
   for (uint32_t slice = slice_of(read.first); slice <= slice_of(read.last); ++slice) {
-    SliceReader reader(chain, slice);
+    SliceReader reader(chain, slice, selection.backups_skipped);
     while (const LineHead* head = reader.next()) {
       const Position& at = head->position;
       const auto names = selection.buckets.find(at.bucket);
@@ -69,7 +69,7 @@ Status walk_selection(const Chain& chain, const Selection& selection, const Toke
           moved.contains(at.bucket) ? selection.separators.token_of(names->second, at.key) : at.token;
       if (token < span.first || token > span.last) continue;
       const double share_done = share_of_span(read, at.token);
-      Result<WholeKey> whole = reader.read_value();
+      Result<WholeKey> whole = head->is_gone() ? WholeKey{.key = at.key} : reader.read_value();
       if (!whole.ok()) return whole.status();
       shift_expiry(*whole, selection.expiry_shift_ms);
       drop_expired_siblings(*whole, selection.clock);

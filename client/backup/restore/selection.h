@@ -24,7 +24,8 @@ struct Selection {
   Separators separators = {};                       // of the cluster's buckets; aim_at() sets them
   std::string prefix = {};
   uint64_t expiry_shift_ms = 0;
-  SurveyedClock clock = {};  // decides which values have expired
+  SurveyedClock clock = {};    // decides which values have expired
+  size_t backups_skipped = 0;  // as for SliceReader
 };
 
 // Selects `bucket`, or else all buckets. INVALID_ARGUMENT if the backup has no such bucket.
@@ -40,7 +41,7 @@ void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selectio
 struct SelectedKey {
   std::string bucket;     // in the cluster
   uint64_t token = 0;     // in the cluster
-  WholeKey whole;         // It has no siblings if all have expired.
+  WholeKey whole;         // It has no siblings if all have expired, or if the key is gone.
   double share_done = 0;  // of the walk, 0 to 1
 };
 

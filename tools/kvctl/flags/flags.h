@@ -15,6 +15,7 @@
 #include "tools/common/login.h"
 #include "tools/formats/options.h"
 #include "tools/kvctl/redis/options.h"
+#include "tools/kvctl/repository/restic.h"
 
 namespace ringkv::tools {
 
@@ -142,6 +143,7 @@ struct DumpVerb {
 struct CreateBackupVerb {
   std::string directory;
   BackupOptions options;
+  Restic upload = {};
 };
 
 struct ListBackupsVerb {
@@ -168,6 +170,9 @@ struct RestoreVerb {
   std::string directory;
   RestoreOptions options;
   bool yes = false;
+  std::string since = {};  // empty: all keys
+  Restic download = {};
+  std::string snapshot = {};  // empty: the newest
 };
 
 struct LocalGetVerb {

@@ -53,6 +53,23 @@ CLI::Option* add_backup_rate(CLI::App& verb, uint64_t& bytes_per_second, const s
   return verb.add_option_function<std::string>("--rate", read, help)->type_name("RATE");
 }
 
+CLI::Option* add_repository(CLI::App& verb, const std::string& flag, Restic& restic,
+                            const std::string& help) {
+  const auto read = [&restic, flag](const std::string& typed) {
+    restic.repository = as_typed(typed);
+    // restic would take a mistyped location for a local folder, and the backups would stay on this machine.
+    if (!restic.repository.starts_with('/') && restic.repository.find(':') == std::string::npos)
+      throw CLI::ValidationError(
+          flag, "give a restic repository such as s3:https://HOST/BUCKET, or an absolute path");
+  };
+  CLI::Option* option = verb.add_option_function<std::string>(
+      flag, read, help + ". Set RESTIC_PASSWORD_FILE or RESTIC_PASSWORD");
+  add_duration(verb, "--repository-timeout", restic.timeout,
+               "How long the repository may take to answer (default: 1m)")
+      ->needs(option);
+  return option->type_name("REPOSITORY");
+}
+
 void CommandLine::add_backup() {
   CLI::App& backup = verb(app_, "backup", "Create, list, verify and prune backups",
                           "kvctl backup create /var/backups/ringkv --keep 7");
@@ -116,10 +133,15 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
   add_backup_rate(create, options->bytes_per_second, "Read at most this many bytes a second (default: 50MB)");
   create.add_flag("--strict", options->strict, "Fail with exit code 3 instead of making a degraded backup");
   add_keep(create, options->keep,
-           "Afterwards, prune DIR to the newest N backups and the newest complete one");
-  when_given(create, [this, &create, options]() -> Verb {
+           "Afterwards, prune DIR to the newest N backups and the newest complete one. With --upload, also "
+           "keep only N snapshots of DIR");
+  const auto upload = std::make_shared<Restic>();
+  add_repository(
+      create, "--upload", *upload,
+      "Verify the backup, and upload DIR to this restic repository, which is made if it doesn't exist");
+  when_given(create, [this, &create, options, upload]() -> Verb {
     if (app_.count("--bucket") > 0) options->bucket = target_.bucket;
-    return CreateBackupVerb{backup_directory_of(words(create)[0]), *options};
+    return CreateBackupVerb{backup_directory_of(words(create)[0]), *options, *upload};
   });
 }
 

@@ -51,6 +51,15 @@ void add_restore_flags(CLI::App& restore, RestoreOptions& options) {
                    "Count what would be written and deleted, and change nothing");
 }
 
+CLI::Option* add_id_flag(CLI::App& restore, const std::string& flag, std::string& id,
+                         const std::string& help) {
+  const auto read = [&id, flag](const std::string& typed) {
+    if (typed.empty()) throw CLI::ValidationError(flag, "it is empty");
+    id = backup_id_of(as_typed(typed));
+  };
+  return restore.add_option_function<std::string>(flag, read, help)->type_name("ID");
+}
+
 }  // namespace
 
 void CommandLine::add_restore() {
@@ -71,6 +80,14 @@ void CommandLine::add_restore() {
   const auto asked = std::make_shared<RestoreVerb>();
   add_restore_flags(restore, asked->options);
   restore.add_flag("--yes", asked->yes, "With --mode exact: really delete the keys that the backup lacks");
+  add_id_flag(restore, "--since", asked->since,
+              "With --mode exact: write and delete only what has changed since this backup, which the "
+              "cluster must equal");
+  CLI::Option* download = add_repository(
+      restore, "--download", asked->download,
+      "First download a snapshot of this restic repository into DIR, which must be new or empty");
+  add_id_flag(restore, "--snapshot", asked->snapshot, "The snapshot to download (default: the newest)")
+      ->needs(download);
   when_given(restore, [this, &restore, asked]() -> Verb {
     const auto typed = words(restore);
     asked->directory = backup_directory_of(typed[0]);

@@ -150,9 +150,10 @@ class CommandLine {
 // What a flag's text in base64 stands for; throws CLI::ValidationError.
 std::string decoded_base64(const std::string& flag, const std::string& text);
 
-// These read the DIR, ID and --rate of the verbs for backups, and throw CLI::ValidationError.
+// These read the DIR, ID, --rate and REPOSITORY of the verbs for backups, and throw CLI::ValidationError.
 std::string backup_directory_of(const std::string& typed);
 std::string backup_id_of(const std::string& typed);
+CLI::Option* add_repository(CLI::App& verb, const std::string& flag, Restic& restic, const std::string& help);
 CLI::Option* add_backup_rate(CLI::App& verb, uint64_t& bytes_per_second, const std::string& help);
 
 }  // namespace ringkv::tools

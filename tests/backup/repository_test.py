@@ -1,0 +1,235 @@
+"""`backup create --upload` and `restore --download`, with the real restic."""
+import json
+import os
+import pathlib
+import random
+import shutil
+import signal
+import socket
+import subprocess
+import unittest
+import unittest.mock
+
+from restoring import RestoreCase, numbered, processes
+from processes import DONE, FAILED, LONG, WAIT_S, WRONG_USE, Node, wait_until
+from s3_server import CREDENTIALS, PROGRAMS, Link, s3_server
+
+PATIENT = ("--repository-timeout", "10m")
+
+
+class RepositoryCase(RestoreCase):
+    PATH = os.environ["PATH"]
+
+    def setUp(self):
+        super().setUp()
+        # The user's own repository, credentials and proxy must not reach restic.
+        kept = {name: value for name, value in os.environ.items()
+                if not name.startswith(("RESTIC_", "AWS_")) and not name.lower().endswith("_proxy")}
+        self.enterContext(unittest.mock.patch.dict(os.environ, kept, clear=True))
+        (self.scratch / "password").write_text("open sesame\n")
+        self.variables = {**CREDENTIALS, "PATH": self.PATH, "RESTIC_CACHE_DIR": str(self.scratch / "cache"),
+                          "RESTIC_PASSWORD_FILE": os.path.relpath(self.scratch / "password")}
+        self.repository = self.scratch / "repository"
+        self.node = self.enterContext(Node("--partitions", "64"))
+
+    def start_upload(self, *flags, patience=PATIENT):
+        return self.start(self.node, "--json", "backup", "create", self.backups, "--upload", self.repository,
+                          *patience, *flags)
+
+    def upload(self, *flags):
+        return json.loads(self.finish(self.start_upload(*flags)).stdout)
+
+    def failed_upload(self, code, patience=PATIENT):
+        noted = self.noted()
+        message = self.finish(self.start_upload("--keep", "1", patience=patience), code).stderr
+        self.assertEqual(self.noted(), noted)
+        return message
+
+    def noted(self):
+        return [value for name, value in self.node.json("status").items() if "backup" in name and value]
+
+    def download(self, node, folder, *flags, code=DONE):
+        return self.ctl(node, "restore", self.scratch / folder, "--download", self.repository, *PATIENT, *flags,
+                        code=code)
+
+    def restic(self, *words):
+        return subprocess.check_output(["restic", "--repo", self.repository, "--quiet", "--no-lock", *words],
+                                       env=self.variables, timeout=5 * WAIT_S)
+
+    def snapshots(self):
+        return [snapshot["short_id"] for snapshot in json.loads(self.restic("snapshots", "--json"))]
+
+    def before_restic(self, command, script):
+        """Makes kvctl's restic run a line of shell before that command."""
+        wrapper = self.scratch / "restic"
+        real = shutil.which("restic", path=self.PATH)
+        wrapper.write_text(f'#!/bin/sh\nif [ "$2" = {command} ]; then {script}; fi\nexec "{real}" "$@"\n')
+        wrapper.chmod(0o755)
+        self.variables["PATH"] = f"{self.scratch}:{self.PATH}"
+
+
+class Local(RepositoryCase):
+    def test_a_new_machine_restores_an_increment_and_failed_uploads_change_nothing(self):
+        def files():
+            return {file: file.read_bytes() for file in self.repository.rglob("*") if file.is_file()}
+
+        self.fill(self.node, numbered(200))
+        full = self.back_up(self.node)
+        noted = self.noted()
+        self.fill(self.node, {"late": "value"})
+        self.assertEqual(self.upload("--keep", "1")["parent"], full.name)
+        self.assertNotEqual(self.noted(), noted)
+
+        before = files()
+        with unittest.mock.patch.dict(self.variables, RESTIC_PASSWORD_FILE="", RESTIC_PASSWORD="another"):
+            self.assertIn("the password is wrong", self.failed_upload(WRONG_USE))
+        self.before_restic("backup", 'echo "refused $AWS_SECRET_ACCESS_KEY" >&2; exit 3')
+        self.assertRegex(self.failed_upload(FAILED), r"made, but not uploaded\n.*refused \*\*\* \(exit code 3\)")
+        shutil.rmtree(self.backups)
+        shutil.rmtree(self.scratch / "cache")
+        with Node("--partitions", "64") as new:
+            self.download(new, "download")
+            self.assertEqual(self.values(new), {**numbered(200), "late": "value"})
+        self.assertEqual(files(), before)
+
+    def test_wrong_use_is_refused_before_anything_is_made(self):
+        for variable, message in (("PATH", "restic is not on the PATH"), ("RESTIC_PASSWORD_FILE", "needs a password")):
+            with unittest.mock.patch.dict(self.variables, {variable: ""}):
+                self.assertIn(message, self.failed_upload(WRONG_USE))
+        self.assertIn("no such repository", self.download(self.node, "download", code=WRONG_USE).stderr)
+        for self.repository, message in (("", "absolute path"), ("bucket/ringkv", "absolute path"),
+                                         (self.backups / "repository", "must not be inside")):
+            self.assertIn(message, self.failed_upload(WRONG_USE))
+        self.assertEqual(os.listdir(self.scratch), ["password"])
+
+    def test_a_server_that_refuses_or_never_answers_fails_and_no_password_is_shown(self):
+        server = self.enterContext(socket.socket())
+        server.bind(("127.0.0.1", 0))
+        address = "%s:%d" % server.getsockname()
+        self.repository = f"rest:http://ada:hunter/%zz@{address}/backups"
+        self.assertNotIn("hunter", self.failed_upload(WRONG_USE))
+        self.repository = f"rest:http://ada:hunter@{address}/backups"
+        self.assertNotIn("hunter", self.failed_upload(FAILED, ("--repository-timeout", "1s")))
+        server.listen()
+        self.repository = f"s3:http://{address}/backups"
+        self.assertIn("hasn't answered", self.failed_upload(FAILED, ("--repository-timeout", "500ms")))
+        self.repository = f"s3:http://ada:hunter@{address}/backups"
+        self.before_restic("cat", 'echo "$RESTIC_REPOSITORY" >&2; exit 1')
+        self.assertIn("ada:***@", self.failed_upload(FAILED))
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_each_series_keeps_its_own_snapshots_and_a_restore_does_not_guess(self):
+        other = self.upload("--bucket", "")["snapshot"]
+        self.assertEqual(self.noted(), [])
+        made = []
+        for value in "abc":
+            self.fill(self.node, {"key": value})
+            made.append(self.upload("--keep", "2")["snapshot"])
+        self.assertEqual(self.snapshots(), [other, *made[1:]])
+        self.assertRegex(self.download(self.node, "new", code=WRONG_USE).stderr, f"--snapshot .*{made[2]}.*{other}")
+        self.download(self.node, "new", "--snapshot", made[1], "--mode", "overwrite")
+        self.assertEqual(self.values(self.node), {"key": "b"})
+        for folder in ("new", "backups"):
+            self.assertIn("other files", self.download(self.node, folder, "--snapshot", made[2], code=WRONG_USE).stderr)
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_a_snapshot_from_the_future_neither_hides_nor_removes_a_new_one(self):
+        self.before_restic("backup", 'set -- "$@" --time "2200-01-01 00:00:00"')
+        self.upload()
+        self.variables["PATH"] = self.PATH
+        self.assertIn(self.upload()["snapshot"], self.download(self.node, "new", code=WRONG_USE).stderr)
+        self.assertEqual([self.upload("--keep", "1")["snapshot"]], self.snapshots())
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_a_live_lock_stays_and_only_delays_the_removal_of_snapshots(self):
+        self.upload()
+        with subprocess.Popen(["restic", "--repo", self.repository, "--quiet", "backup", "--stdin"],
+                              env=self.variables, stdin=subprocess.PIPE) as other:
+            wait_until(lambda: os.listdir(self.repository / "locks"), "the lock")
+            self.assertIn("old snapshots stay", self.finish(self.start_upload("--keep", "1")).stderr)
+            other.communicate(b"another program's data")
+        last = self.upload("--keep", "1")["snapshot"]
+        self.assertEqual(self.snapshots()[1:], [last])
+
+
+needs_s3 = unittest.skipUnless(LONG and PROGRAMS.exists(), "for --long, after `tools/install-packages s3`")
+
+
+@needs_s3
+class S3(RepositoryCase):
+    def setUp(self):
+        super().setUp()
+        self.link = self.enterContext(Link(self.enterContext(s3_server(self.scratch / "s3"))))
+        self.repository = "s3:http://%s:%d/backups/ringkv" % self.link.server_address
+        self.variables["RESTIC_PACK_SIZE"] = "4"
+        self.before_restic("backup", f'echo $$ >"{self.scratch}/pid"; set -- "$@" --option s3.connections=2')
+
+    def add_24_megabytes(self):
+        self.fill(self.node, {f"large:{i}": random.randbytes(1_000_000) for i in range(24)})
+
+    def stall(self, start):
+        self.link.bytes_left = 12_000_000
+        process = start()
+        wait_until(lambda: self.link.bytes_left <= 0, "half of the transfer", 5 * WAIT_S)
+        return process
+
+    def test_the_drill_with_killed_and_stalled_transfers(self):
+        self.fill(self.node, numbered(500))
+        first = self.upload("--keep", "1")
+        noted = self.noted()
+        self.add_24_megabytes()
+
+        killed = self.stall(lambda: self.start_upload("--keep", "1"))
+        restic = int((self.scratch / "pid").read_text())
+        os.kill(restic, signal.SIGKILL)
+        killed.kill()
+        wait_until(lambda: not pathlib.Path(f"/proc/{restic}").exists(), "the end of restic")
+        self.link.heal()
+        self.assertTrue(self.restic("list", "locks"))
+        self.assertEqual((self.snapshots(), self.noted()), ([first["snapshot"]], noted))
+        with Node() as new:
+            self.download(new, "first")
+            self.assertEqual(self.values(new), numbered(500))
+
+        stalled = self.stall(lambda: self.start_upload(patience=("--repository-timeout", "15s")))
+        self.assertIn("hasn't answered restic backup", self.finish(stalled, FAILED).stderr)
+        self.link.heal()
+        with unittest.mock.patch.dict(self.variables, AWS_SECRET_ACCESS_KEY="wrong-secret"):
+            self.assertIn("Access Denied", self.failed_upload(FAILED, ("--repository-timeout", "15s")))
+
+        self.upload("--keep", "1")
+        self.fill(self.node, {"late": "value"})
+        self.link.bytes_left = 1_000_000  # An increment uploads only its own files.
+        last = self.upload()
+        self.link.heal()
+        self.assertEqual(self.snapshots()[1:], [last["snapshot"]])
+        self.assertFalse(self.restic("list", "locks"))
+        self.restic("check", "--read-data")
+
+        shutil.rmtree(self.backups)
+        shutil.rmtree(self.scratch / "cache")
+        self.before_restic("restore", f'echo $$ >"{self.scratch}/pid"')
+        with processes.Cluster(3) as new:
+            self.stall(lambda: self.start(new["n1"], "restore", self.backups, "--download", self.repository)).kill()
+            restic = int((self.scratch / "pid").read_text())
+            wait_until(lambda: not pathlib.Path(f"/proc/{restic}").exists(), "restic to end with kvctl")
+            self.link.heal()
+            self.download(new["n1"], "backups")
+            for node in (self.node, new["n1"]):
+                self.assertIn(b"525 keys equal", self.compare(node).stdout)
+
+        self.repository += "-beside"  # This time the bucket exists.
+        self.upload()
+
+
+@needs_s3
+class LocalWithCurrentRestic(Local):
+    PATH = f"{PROGRAMS}:{Local.PATH}"
+
+
+class S3WithCurrentRestic(S3):
+    PATH = LocalWithCurrentRestic.PATH
+
+
+if __name__ == "__main__":
+    unittest.main()

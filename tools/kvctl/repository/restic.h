@@ -1,0 +1,30 @@
+// Runs the program restic, 0.14 or later, on one repository.
+//
+// restic can wait for ever for a server that doesn't answer, so every call here has a bound. The password and
+// the storage's credentials reach restic through the environment, and are removed from its messages.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "ringkv/status.h"
+
+namespace ringkv::tools {
+
+// The calls fail with these codes:
+//   INVALID_ARGUMENT   restic is missing, or the password or the location is wrong.
+//   NOT_FOUND          The storage has answered that it has no repository there.
+//   OVERLOADED         Another restic holds a lock.
+//   UNAVAILABLE        Anything else.
+struct Restic {
+  // Opens the repository within the timeout, and changes nothing.
+  Status probe() const;
+  // Runs a command in `folder` for as long as the repository answers probes. Returns its standard output.
+  Result<std::string> run(const std::vector<std::string>& words, const std::string& folder = ".") const;
+
+  std::string repository;  // empty: none was given
+  std::chrono::milliseconds timeout = std::chrono::minutes(1);
+};
+
+}  // namespace ringkv::tools

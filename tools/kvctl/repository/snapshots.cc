@@ -1,0 +1,156 @@
+#include "tools/kvctl/repository/snapshots.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "ringkv/json.h"
+#include "ringkv/text.h"
+#include "util/file_io.h"
+#include "util/local_path.h"
+
+namespace ringkv::tools {
+namespace {
+
+// An empty file with this name and a snapshot's id marks a directory as a download.
+constexpr const char* kDownloadMark = "RESTIC-SNAPSHOT-";
+constexpr size_t kSnapshotIdDigits = 8;  // as restic shows them
+
+struct ResticSnapshot {
+  std::string id;
+  std::string series;
+  std::string directory;
+  std::string time;  // RFC 3339, in the uploader's time zone
+};
+
+std::string series_of(const BackupInfo& backup) {
+  return "ringkv-" + hex(backup.cluster_id) + (backup.bucket ? '/' + *backup.bucket : "");
+}
+
+// restic lists the oldest first.
+Result<std::vector<ResticSnapshot>> list_snapshots(const Restic& restic) {
+  const Result<std::string> text = restic.run({"snapshots", "--no-lock", "--json", "--tag=ringkv"});
+  if (!text.ok()) return text.status();
+  std::vector<ResticSnapshot> snapshots;
+  try {
+    for (const nlohmann::json& one : nlohmann::json::parse(*text))
+      snapshots.push_back({one.at("id"), one.at("hostname"), one.at("paths").at(0), one.at("time")});
+  } catch (const nlohmann::json::exception&) {
+    return unavailable("restic's list of snapshots can't be read");
+  }
+  return snapshots;
+}
+
+Result<std::string> choose_snapshot(const std::vector<ResticSnapshot>& snapshots, const std::string& wanted) {
+  const std::string tomorrow = utc_text((std::time(nullptr) + 86'400) * 1000);
+  // The newest of each series is a candidate. A snapshot from a clock that was ahead must not hide it.
+  std::map<std::string, ResticSnapshot> candidates;
+  for (const ResticSnapshot& one : snapshots) {
+    if (one.id.starts_with(wanted))
+      candidates[wanted.empty() && one.time < tomorrow ? one.series : one.id] = one;
+  }
+  if (candidates.size() == 1) return candidates.begin()->second.id;
+  if (candidates.empty())
+    return invalid_argument("the repository has no snapshot " +
+                            (wanted.empty() ? "of ringkv" : display_key(wanted)));
+  std::vector<std::string> names;
+  for (const auto& [key, one] : candidates)
+    names.push_back(one.id.substr(0, kSnapshotIdDigits) + " (" + one.series + ", " + one.time.substr(0, 19) +
+                    ')');
+  return invalid_argument("it is unclear which snapshot is meant; give --snapshot with one of " +
+                          short_list(names));
+}
+
+Status claim_for_download(const std::string& directory, const std::string& snapshot) {
+  const std::string mark = directory + '/' + kDownloadMark + snapshot;
+  std::error_code error;
+  if (std::filesystem::exists(mark, error)) return {};
+  std::filesystem::create_directories(directory, error);
+  if (error) return invalid_argument("can't create " + directory + ": " + error.message());
+  if (!std::filesystem::is_empty(directory, error))
+    return invalid_argument(directory + " holds other files than snapshot " + snapshot +
+                            "; give a new or empty directory");
+  (void)::chmod(directory.c_str(), 0700);
+  return std::ofstream(mark) ? Status() : invalid_argument("can't write into " + directory);
+}
+
+}  // namespace
+
+Result<Upload> Upload::prepare(const Restic& restic, const std::string& directory) {
+  Upload upload;
+  upload.restic_ = restic;
+  std::error_code error;
+  upload.directory_ = std::filesystem::weakly_canonical(std::filesystem::absolute(directory, error), error);
+  if (upload.directory_.empty()) return invalid_argument("can't use the directory " + display_key(directory));
+  if (upload.directory_.ends_with('/')) upload.directory_.pop_back();
+  if ((restic.repository + '/').starts_with(upload.directory_ + '/'))
+    return invalid_argument("the repository must not be inside the backup directory");
+  const Status probed = restic.probe();
+  if (!probed.ok() && probed.code() != StatusCode::kNotFound) return probed;
+  upload.has_repository_ = probed.ok();
+  return upload;
+}
+
+Result<std::string> Upload::send(const BackupInfo& backup, const BackupProgressCallback& on_progress) const {
+  // The readers' lock keeps other commands from pruning what has been verified.
+  const auto lock = FileDescriptor::open(directory_ + "/LOCK", O_RDONLY);
+  if (::flock(lock.number(), LOCK_SH | LOCK_NB) != 0)
+    return unavailable(directory_ + " is in use by another backup command");
+  const Result<VerifyReport> verified = verify_backup(directory_, {backup.id, on_progress});
+  if (!verified.ok()) return verified.status();
+  if (!verified->damage.empty()) return verified->status();
+
+  on_progress({.phase = "uploading"});
+  // `unlock` removes only stale locks, such as that of a killed upload.
+  if (Status status = restic_.run({has_repository_ ? "unlock" : "init"}).status(); !status.ok())
+    return status;
+  const Result<std::string> lines =
+      restic_.run({"backup", "--json", "--tag=ringkv", "--host=" + series_of(backup), "--exclude=lost+found",
+                   std::string("--exclude=") + kDownloadMark + '*', "."},
+                  directory_);
+  if (!lines.ok()) return lines.status();
+  const std::string_view all = without_blanks(*lines);
+  auto summary = nlohmann::json::parse(all.substr(all.rfind('\n') + 1), nullptr, false);
+  if (!summary.is_object() || !summary["snapshot_id"].is_string())
+    return unavailable("restic has named no new snapshot");
+  return summary["snapshot_id"].get<std::string>().substr(0, kSnapshotIdDigits);
+}
+
+// restic's --keep-last goes by the snapshots' times, so after a wrong clock it could remove the new one.
+Status Upload::remove_old(const BackupInfo& backup, const std::string& snapshot, uint32_t keep) const {
+  const Result<std::vector<ResticSnapshot>> snapshots = list_snapshots(restic_);
+  if (!snapshots.ok()) return snapshots.status();
+  std::vector<std::string> words;
+  for (const ResticSnapshot& one : *snapshots) {
+    if (one.series == series_of(backup) && one.directory == directory_ && !one.id.starts_with(snapshot))
+      words.push_back(one.id);
+  }
+  if (words.size() < keep) return {};
+  words.resize(words.size() - (keep - 1));
+  words.insert(words.begin(), {"forget", "--prune"});
+  return restic_.run(words).status();
+}
+
+Status download_snapshot(const Restic& restic, const std::string& wanted, const std::string& directory) {
+  if (Status status = check_local_path(directory); !status.ok()) return status;
+  if (Status status = restic.probe(); !status.ok())
+    return status.code() == StatusCode::kNotFound
+               ? invalid_argument("there is no such repository; " + status.message())
+               : status;
+  const Result<std::vector<ResticSnapshot>> snapshots = list_snapshots(restic);
+  if (!snapshots.ok()) return snapshots.status();
+  const Result<std::string> id = choose_snapshot(*snapshots, wanted);
+  if (!id.ok()) return id.status();
+  if (Status status = claim_for_download(directory, id->substr(0, kSnapshotIdDigits)); !status.ok())
+    return status;
+  // Without a lock, neither read-only credentials nor a lost machine's lock prevent a restore.
+  return restic.run({"restore", "--no-lock", "--target=" + directory, *id}).status();
+}
+
+}  // namespace ringkv::tools

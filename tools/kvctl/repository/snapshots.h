@@ -1,0 +1,36 @@
+// Keeps copies of a backup directory as the snapshots of a restic repository (docs/backup.md).
+//
+// A snapshot holds the whole directory, so removing one never breaks another's chain of increments. It has
+// the tag "ringkv". Its host names the series and not the machine, because a pod's name changes with each
+// run.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "ringkv/backup.h"
+#include "tools/kvctl/repository/restic.h"
+
+namespace ringkv::tools {
+
+class Upload {
+ public:
+  // Checks restic, the password and the connection, and changes nothing.
+  static Result<Upload> prepare(const Restic& restic, const std::string& directory);
+
+  // Verifies the backup, makes the repository if there is none, and returns the new snapshot's id.
+  Result<std::string> send(const BackupInfo& backup, const BackupProgressCallback& on_progress) const;
+  // Keeps the new snapshot, and `keep` - 1 earlier ones of the same series and directory.
+  Status remove_old(const BackupInfo& backup, const std::string& snapshot, uint32_t keep) const;
+
+ private:
+  Restic restic_;
+  std::string directory_;  // canonical
+  bool has_repository_ = false;
+};
+
+// Fetches the snapshot whose id begins with `wanted`, or the newest if that is empty. The directory must be
+// new, empty, or an earlier download of the same snapshot. The repository is only read.
+Status download_snapshot(const Restic& restic, const std::string& wanted, const std::string& directory);
+
+}  // namespace ringkv::tools
