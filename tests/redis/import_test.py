@@ -8,8 +8,8 @@ import unittest
 
 from connections import Connection, pairs
 from import_sources import real_source, scripted_source
-from processes import (DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, ROOT, WRONG_USE, Node, free_ports, run,
-                       wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, ROOT, WRONG_USE, Cluster, Node, free_ports, run,
+                       wait_joined, wait_until)
 
 MANUAL = (ROOT / "docs/import-export.md").read_text().partition("## Moving from Redis")[2]
 READER_RULES = re.findall(r"rules `(.*?)`", MANUAL)[0].split()
@@ -103,6 +103,21 @@ class FromRedis(ImportCase):
                   says=["1 stored, 7 refused", *(f"key '{name}' was not imported" for name in names)])
         self.assertEqual(sorted(line.split("\t")[0] for line in rejected.read_text().splitlines()), names)
         self.assertEqual(contents(self.target), {b"good": b"1"})
+
+    def test_a_hash_that_is_far_too_large_is_never_fetched(self):
+        source = self.source()
+        source.call("HSET", "h", "f", "x" * 65 * MIB, *range(2000))
+        self.load(source.url, code=WRONG_USE, says=["key 'h' was not imported: it is larger than"])
+        self.assertNotIn(b"hgetall", source.call("INFO", "commandstats"))
+
+    def test_a_second_run_replaces_whole_keys_in_a_bucket_with_siblings(self):
+        source = self.source()
+        source.pipeline([("HSET", "h", "a", 1, "b", 2), ("SADD", "s", 1, 2), ("SADD", "retyped", 1), ("SET", "t", 1)])
+        self.load(source.url)
+        source.pipeline([("HDEL", "h", "a"), ("SREM", "s", 1), ("SET", "retyped", 1), ("PEXPIRE", "t", HOUR_MS)])
+        self.load(source.url, says=["4 stored"])
+        self.assertEqual(contents(self.target), contents(source))
+        self.assertGreater(self.target.call("TTL", "t"), 0)
 
     def test_a_key_that_the_bucket_refuses_is_named(self):
         self.new_bucket("--conflict", "lww")
@@ -238,6 +253,7 @@ class FromScript(ImportCase):
             "unexpected reply": {"SCAN 7": [b"*0"]},
             "kept changing": {"GET a": [b"-WRONGTYPE"]},
             "restarted": {"INFO": [b"$9\r\n\nrun_id:%d" % run_id for run_id in (1, 1, 2)]},
+            "failed over": {"INFO": [b"$12\r\n\nrole:master"] * 2 + [b"$11\r\n\nrole:slave"]},
             "without a link": {"INFO": [b"$24\r\n\nmaster_link_status:down"]},
             "have no master": {"INFO": [b"$18\r\n\ncluster_enabled:1"],
                                "CLUSTER NODES": [b"+a :1@2 myself,master - 0 0 1 connected 0-16382"]},
@@ -247,6 +263,32 @@ class FromScript(ImportCase):
                 self.load_script(changes, *EXACT, code=FAILED, says=[cause])
                 self.assertEqual(self.target.call("EXISTS", "old"), 1)
         self.load_script({}, *EXACT, says=["1 deleted"])
+
+    def test_a_source_without_a_good_key_deletes_nothing(self):
+        self.target.call("SET", "old", 1)
+        for kind in b"+list", b"+none":
+            self.load_script({"TYPE a": [kind]}, *EXACT, code=WRONG_USE, says=["nothing was deleted"])
+        self.assertEqual(self.target.call("EXISTS", "old"), 1)
+
+    def test_exact_mode_fails_if_a_node_that_is_down_may_hold_further_keys(self):
+        cluster = self.enterContext(Cluster(nodes=3, spare=0))
+        self.node = cluster["n1"]
+        wait_joined(self.node)
+        self.kvctl("bucket", "create", self.bucket, "--w", "1", "--r", "1")
+        self.load_script({})
+        cluster["n3"].end()
+        cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+        self.load_script({}, *EXACT, code=FAILED, says=["can't see all keys that it must delete"])
+
+    def test_a_field_that_expires_during_the_read_is_not_kept(self):
+        self.load_script({"TYPE a": [b"+hash"], "HLEN a": [b":2"], "MEMORY USAGE": [b":100"],
+                          "HGETALL a": [b"*4\r\n+f\r\n+1\r\n+g\r\n+2", b"*2\r\n+f\r\n+1"],
+                          "HPTTL a": [b"*2\r\n:-1\r\n:-2", b"*1\r\n:-1"]})
+        self.assertEqual(contents(self.target), {b"a": {b"f": b"1"}})
+
+    def test_the_reason_for_a_refused_connection_is_shown(self):
+        for reason in "DENIED Redis is running in protected mode", "ERR max number of clients reached":
+            self.load_script({"PING": [b"-" + reason.encode()], "INFO": []}, code=FAILED, says=[reason])
 
     def test_a_key_vanishes_or_changes_its_type(self):
         for change in {"TYPE a": [b"+none"]}, {"GET a": [b"$-1"]}, {"PTTL a": [b":-2"]}:

@@ -138,6 +138,22 @@ TEST_F(LoaderTest, AnEntryThatCannotBeStoredIsNamedAndPassed) {
   EXPECT_EQ(loader_.acknowledged().line, 3U);
 }
 
+// Short members take far more memory than their names have bytes.
+TEST_F(LoaderTest, ASetOfManyShortMembersWaitsForRoom) {
+  LoadEntry set{"set", {""}};
+  set.type = ValueType::kSet;
+  for (char name = 'a'; name <= 'z'; ++name) set.entries.push_back({std::string(1, name), ""});
+  ASSERT_TRUE(loader_.add({.line = 1}, set).ok());  // The first import always goes alone.
+  int failures = 2;
+  store_.answer = [&failures](const ClientPut&) { return failures-- > 0 ? overloaded("busy") : Status(); };
+
+  ASSERT_TRUE(add(2, "retried").ok());
+  ASSERT_TRUE(loader_.add({.line = 3}, set).ok());
+  ASSERT_TRUE(loader_.finish().ok());
+
+  EXPECT_EQ(store_.puts.back().key, "set");
+}
+
 TEST_F(LoaderTest, TriesAgainWhenNothingWasWritten) {
   int failures = 2;
   store_.answer = [&failures](const ClientPut&) { return failures-- > 0 ? overloaded("busy") : Status(); };

@@ -34,7 +34,7 @@ Status failure_of(uint64_t line, const std::string& key, const Status& last, boo
 uint64_t bytes_of(const LoadEntry& entry) {
   uint64_t bytes = entry.key.size();
   for (const std::string& value : entry.values) bytes += value.size();
-  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
+  for (const ValueEntry& one : entry.entries) bytes += sizeof one + one.name.size() + one.value.size();
   return bytes;
 }
 

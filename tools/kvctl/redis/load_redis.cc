@@ -188,9 +188,13 @@ class RedisLoad {
   }
 
   Status remove_absent(std::vector<RedisConnection>& connections, const ExportPage& page) {
-    if (report_.counts.read.lines == 0 && !page.keys.empty())
+    if (!page.degraded.empty())
+      return unavailable("the load can't see all keys that it must delete: " + page.degraded);
+    if (report_.counts.stored + report_.counts.unchanged == 0 && !page.keys.empty()) {
       return invalid_argument(
-          "nothing was deleted, because the source is empty; check the URL and its database");
+          "nothing was deleted, because the source is empty or has only refused keys; check the URL and its "
+          "database");
+    }
     std::vector<std::string> keys;
     for (const ExportedKey& key : page.keys) keys.push_back(key.whole.key);
     const Result<std::vector<std::string>> absent =

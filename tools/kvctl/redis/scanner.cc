@@ -15,6 +15,8 @@ using Pipeline = std::vector<RedisCommand>;
 
 constexpr size_t kPageKeys = 256;
 constexpr uint64_t kFetchBytes = uint64_t{4} << 20;
+// A hash or set within our limits takes less than half of this in Redis, with all overhead.
+constexpr int64_t kSourceMemoryBytesMax = int64_t{64} << 20;
 constexpr int kRereadsMax = 10;
 
 struct ReadableType {
@@ -42,6 +44,14 @@ Status set_aside(RedisKey& key, State state, std::string fault = "") {
   key.state = state;
   key.fault = std::move(fault);
   return {};
+}
+
+Status read_again(RedisKey& key) {
+  return set_aside(key, State::kRetried, "it kept changing while it was read");
+}
+
+Status refuse_as_too_large(RedisKey& key) {
+  return set_aside(key, State::kUnfit, "it is larger than " + human_bytes(kImportEntriesBytesMax));
 }
 
 // Returns false if the reply doesn't fit the entry's type.
@@ -88,6 +98,7 @@ Status RedisScanner::run() {
 Status RedisScanner::read(Keys keys, int tries_left) {
   Status status = read_types(keys);
   if (status.ok()) status = read_lengths(keys);
+  if (status.ok()) status = read_sizes(keys);
   while (status.ok() && !keys.empty()) {
     size_t count = 0;
     for (uint64_t bytes = 0; count < keys.size() && bytes < kFetchBytes; ++count)
@@ -128,8 +139,7 @@ Status RedisScanner::ask(Keys keys, Commands commands_of, Use use) {
 }
 
 Status RedisScanner::note_failure(RedisKey& key, std::string_view command, const RedisReply& reply) const {
-  if (reply.is_error("WRONGTYPE") || reply.kind == Kind::kDropped)
-    return set_aside(key, State::kRetried, "it kept changing while it was read");
+  if (reply.is_error("WRONGTYPE") || reply.kind == Kind::kDropped) return read_again(key);
   if (reply.is_error("NOPERM")) return set_aside(key, State::kUnread, escaped(reply.text));
   return connection_.unexpected(command, reply);
 }
@@ -147,12 +157,9 @@ Status RedisScanner::read_types(Keys keys) {
   });
 }
 
-// Some hosted services refuse MEMORY USAGE. The length then has to do as an estimate.
 Status RedisScanner::read_lengths(Keys keys) {
   const auto commands = [](const RedisKey& key) {
-    Pipeline both{{type_of(key)->length_command, key.entry.key}};
-    if (key.entry.type != ValueType::kString) both.push_back({"MEMORY", "USAGE", key.entry.key});
-    return both;
+    return Pipeline{{type_of(key)->length_command, key.entry.key}};
   };
   return ask(keys, commands, [this](RedisKey& key, Replies replies) {
     const ReadableType& type = *type_of(key);
@@ -163,9 +170,21 @@ Status RedisScanner::read_lengths(Keys keys) {
                            ", and the limit is " + std::to_string(type.length_max));
     }
     key.estimated_bytes = static_cast<uint64_t>(replies[0].number);
-    if (type.type != ValueType::kString)
-      key.estimated_bytes =
-          key.estimated_bytes * 2 * sizeof(RedisReply) + static_cast<uint64_t>(replies[1].number);
+    if (type.type != ValueType::kString) key.estimated_bytes *= 2 * sizeof(RedisReply);
+    return Status();
+  });
+}
+
+// SAMPLES 0 visits every entry, so the length must have been checked. Some hosted services refuse MEMORY
+// USAGE. The length then has to do as an estimate.
+Status RedisScanner::read_sizes(Keys keys) {
+  const auto commands = [](const RedisKey& key) {
+    if (key.entry.type == ValueType::kString) return Pipeline();
+    return Pipeline{{"MEMORY", "USAGE", key.entry.key, "SAMPLES", "0"}};
+  };
+  return ask(keys, commands, [](RedisKey& key, Replies replies) {
+    if (replies[0].number > kSourceMemoryBytesMax) return refuse_as_too_large(key);
+    key.estimated_bytes += static_cast<uint64_t>(replies[0].number);
     return Status();
   });
 }
@@ -181,8 +200,7 @@ Status RedisScanner::read_values(Keys keys) {
     if (ttl.kind != Kind::kNumber) return note_failure(key, "PTTL", ttl);
     if (ttl.number < -1 || value.kind == Kind::kNull || (value.kind == Kind::kArray && value.items.empty()))
       return set_aside(key, State::kGone);
-    if (value.kind == Kind::kDropped && keys.size() == 1)
-      return set_aside(key, State::kUnfit, "it is larger than " + human_bytes(kImportEntriesBytesMax));
+    if (value.kind == Kind::kDropped && keys.size() == 1) return refuse_as_too_large(key);
     if (!move_value(value, key.entry)) return note_failure(key, type_of(key)->value_command, value);
     if (ttl.number > kLoadTtlMax.count())
       return set_aside(key, State::kUnfit, "its ttl is longer than 100 years");
@@ -207,9 +225,12 @@ Status RedisScanner::read_field_ttls(Keys keys) {
     }
     if (!replies[0].is_array_of(Kind::kNumber)) return note_failure(key, "HPTTL", replies[0]);
     const std::vector<RedisReply>& ttls = replies[0].items;
-    if (std::all_of(ttls.begin(), ttls.end(), [](const RedisReply& ttl) { return ttl.number < 0; }))
-      return Status();
-    return set_aside(key, State::kUnfit, "some of its fields expire, and ringkv expires only whole keys");
+    if (std::any_of(ttls.begin(), ttls.end(), [](const RedisReply& ttl) { return ttl.number >= 0; }))
+      return set_aside(key, State::kUnfit, "some of its fields expire, and ringkv expires only whole keys");
+    // A field that is gone may have expired since HGETALL, and must not be stored forever.
+    if (std::any_of(ttls.begin(), ttls.end(), [](const RedisReply& ttl) { return ttl.number < -1; }))
+      return read_again(key);
+    return Status();
   });
 }
 

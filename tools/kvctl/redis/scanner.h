@@ -1,8 +1,8 @@
 // Reads all keys of one Redis server while its clients go on writing.
 //
-// A page of SCAN takes three pipelines: the types, the lengths, and the values with their ttls. So a key that
-// is far too large is never fetched, and the server buffers only a few MiB for us. One command reads a whole
-// value, which is therefore a state that the key really had.
+// A page of SCAN is read in steps: the types, the lengths, the sizes, and the values with their ttls. So a
+// key that is far too large is never fetched, and the server buffers only a few MiB for us. One command reads
+// a whole value, which is therefore a state that the key really had.
 #pragma once
 
 #include <cstdint>
@@ -51,6 +51,7 @@ class RedisScanner {
   Status read(Keys keys, int tries_left);
   Status read_types(Keys keys);
   Status read_lengths(Keys keys);
+  Status read_sizes(Keys keys);
   Status read_values(Keys keys);
   Status read_field_ttls(Keys keys);
   Status hand_over(RedisKey key, int tries_left);

@@ -15,11 +15,15 @@ Result<RedisConnection> log_in(const HostPort& address, const RedisOptions& opti
   if (!stream.ok()) return at_source(address, stream.status());
   RedisConnection connection(address, *std::move(stream));
   const RedisUrl& url = options.url;
-  // Any reply will do. It shows that the port speaks the protocol before the password is sent there.
-  if (const Status status = connection.pipeline({{"PING"}}).status(); !status.ok()) {
+  // Even NOAUTH shows that the port speaks the protocol before the password is sent there.
+  const Result<std::vector<RedisReply>> greeting = connection.pipeline({{"PING"}});
+  if (const Status& status = greeting.status(); !status.ok()) {
     return status.with_message(
         status.message() + (url.tls ? "; it may need --source-cert" : "; a port with TLS needs rediss://"));
   }
+  // Redis closes the connection after these errors, so the next command would not learn the cause.
+  if (greeting->front().is_error("DENIED") || greeting->front().is_error("ERR max number"))
+    return connection.unexpected("PING", greeting->front());
   const std::string database = std::to_string(url.database);
   std::vector<RedisCommand> commands;
   if (!url.user.empty())
@@ -90,7 +94,8 @@ Result<RedisServer> describe_server(RedisConnection& connection, const HostPort&
   const std::string_view info = reply->text;
   if (field_after(info, "_mode:") == "sentinel")
     return at_source(address, invalid_argument("it is a sentinel; give the address of its master"));
-  RedisServer server{address, std::string(field_after(info, "\nrun_id:"))};
+  RedisServer server{address, std::string(field_after(info, "\nrun_id:")),
+                     std::string(field_after(info, "\nrole:"))};
   for (std::string_view rest = info; !rest.empty();) {
     std::string_view line = take_field(rest, "\n");
     const std::string_view name = take_field(line, ":keys=");
@@ -130,7 +135,8 @@ Result<RedisConnection> connect_again(const RedisServer& server, const RedisOpti
   if (!connection.ok()) return connection;
   const Result<RedisServer> now = describe_server(*connection, server.address, options.url.database);
   if (!now.ok()) return now.status();
-  if (now->run_id == server.run_id && now->slots == server.slots) return connection;
+  if (now->run_id == server.run_id && now->role == server.role && now->slots == server.slots)
+    return connection;
   return at_source(server.address,
                    unavailable("it has restarted, failed over or moved slots during the load"));
 }

@@ -12,6 +12,7 @@ namespace ringkv::tools {
 struct RedisServer {
   HostPort address;
   std::string run_id = {};
+  std::string role = {};
   uint64_t keys = 0;
   std::vector<std::string> other_databases = {};  // those that have keys
   // These are empty outside a cluster.
@@ -24,8 +25,8 @@ Result<RedisServer> describe_server(RedisConnection& connection, const HostPort&
 
 Result<std::vector<RedisServer>> find_servers(const RedisOptions& options);
 
-// Fails if the server has restarted or has other slots since it was found. Each phase of a load connects
-// anew, because Redis may close an idle connection.
+// Fails if the server has restarted, or has changed its role or slots, since it was found. Each phase of a
+// load connects anew, because Redis may close an idle connection.
 Result<RedisConnection> connect_again(const RedisServer& server, const RedisOptions& options);
 
 }  // namespace ringkv::tools
