@@ -94,6 +94,7 @@ Result<std::unique_ptr<TlsKeyring>> HostSecurity::open_keyring(const Options& op
                        certificate_events_.push_back(std::move(event));
                    }};
   if (!uses_own_pki(options)) {
+    certificate_lifetime_s_ = static_cast<uint64_t>(options.tls_lifetime / std::chrono::seconds(1));
     const std::string& secret = options.cluster_secret_file;
     return open_own_ca_keyring(std::move(host),
                                {http_hosts_of(options), options.tls_lifetime,
@@ -176,6 +177,8 @@ void HostSecurity::add_to(Metrics& metrics) const {
   };
   add_expiry("node", figures.node_expires_at_ms);
   add_expiry("ca", figures.ca_expires_at_ms);
+  metrics.gauge("ringkv_certificate_lifetime_seconds", certificate_lifetime_s_,
+                "The lifetime of the certificates that the node issues for itself; 0 if it issues none.");
   metrics.counter("ringkv_tls_reload_failures_total", figures.reload_failures,
                   "Reloads of certificate files that failed, and left the old ones in use.");
 }

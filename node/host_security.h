@@ -55,6 +55,7 @@ class HostSecurity {
   const std::filesystem::path directory_;
   AuditFile audit_file_;
   std::unique_ptr<TlsKeyring> keyring_;  // nullptr: the node has no key
+  uint64_t certificate_lifetime_s_ = 0;  // zero: the node doesn't issue its own certificate
   // The keyring's events wait until the node serves, because only the ring says whether they are logged.
   std::vector<AuditEvent> certificate_events_;
   std::optional<Time> write_local_file_at_;  // after a failure

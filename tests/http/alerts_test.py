@@ -138,13 +138,16 @@ class RealPrometheus(unittest.TestCase):
         wait_until(lambda: self.firing() >= expected, f"{expected} to fire", 60 + WAIT_S)
 
     def test_it_scrapes_over_tls_with_a_monitor_token(self):
-        cluster = self.enterContext(Cluster(1, flags=("--replicas", "1", "--tls-lifetime", "10d"), http=True, tls=True))
+        cluster = self.enterContext(Cluster(1, flags=("--replicas", "1", "--tls-lifetime", "24h"), http=True, tls=True))
         node = cluster["n1"]
         files = {"ringkv-ca.pem": node.kvctl("tls", "ca").stdout.decode(),
                  "ringkv.token": node.kvctl("token", "create", "prometheus", "--role", "monitor").stdout.decode()}
         self.start_prometheus(cluster, "prometheus-tls.yml", files)
-        expected = {("RingkvCertificateExpiring", node.http)}
-        wait_until(lambda: self.firing() == expected, f"{expected} to fire")
+        wait_until(lambda: self.query("ringkv_certificate_lifetime_seconds == 86400"), "a scrape")
+        (expiring,) = [rule["expr"] for rule in RULES if rule["alert"] == "RingkvCertificateExpiring"]
+        self.assertEqual(self.query(expiring), [])
+        overdue = self.query(expiring.replace("time()", "(time() + 19 * 3600)"))
+        self.assertEqual([(series["instance"], series["kind"]) for series in overdue], [(node.http, "node")])
 
 
 if __name__ == "__main__":

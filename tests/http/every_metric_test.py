@@ -295,6 +295,11 @@ class EveryMetric(unittest.TestCase):
                     return "ringkv_tls_reload_failures_total" in self.look(samples_of(page.decode()))
 
                 wait_until(has_failed, "the reload to fail")
+        with Cluster(1, flags=("--replicas", "1"), http=True, tls=True) as cluster:
+            node = cluster["n1"]
+            token = done(node.kvctl("token", "create", "m", "--role", "monitor")).strip()
+            _, page = security.http_request(node.url, "GET", "/metrics", token=token, context=security.tls_context())
+            self.look(samples_of(page.decode()))
 
 
 if __name__ == "__main__":

@@ -200,6 +200,7 @@ class PkiReload(PkiCase):
         end_date = openssl("x509", "-noout", "-enddate", "-in", renewed.file).strip().split("=")[1]
         expiry = ssl.cert_time_to_seconds(end_date)
         self.assertEqual(metrics['ringkv_certificate_expiry_timestamp_seconds{kind="node"}'], expiry)
+        self.assertEqual(metrics["ringkv_certificate_lifetime_seconds"], 0)
         self.assertEqual(metrics["ringkv_tls_reload_failures_total"], 1)
         wait_until(lambda: "ok" in audited(node, "reload-certificate"), "the audit entries")
         self.assertIn("expired", audited(node, "reload-certificate")[0])

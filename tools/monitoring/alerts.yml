@@ -144,9 +144,12 @@ groups:
         annotations:
           summary: "The latest finished backup began more than 36 hours ago, or its time lies in the future."
 
-      # A node without a certificate reports 0.
+      # A node without a certificate reports 0. A node that issues its own renews it when a third of the lifetime is left.
       - alert: RingkvCertificateExpiring
-        expr: (ringkv_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: >-
+          (ringkv_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+          unless ringkv_certificate_expiry_timestamp_seconds{kind="node"} - time()
+          > ignoring (kind) group_left () (ringkv_certificate_lifetime_seconds > 0) / 4
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.kind }} certificate of {{ $labels.instance }} expires within 14 days."

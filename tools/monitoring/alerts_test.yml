@@ -366,3 +366,35 @@ tests:
           - exp_labels: {severity: warning, job: ringkv, instance: a, kind: node}
             exp_annotations: {summary: "The node certificate of a expires within 14 days."}
       - {eval_time: 11m, alertname: RingkvCertificateExpiring, exp_alerts: []}
+
+  - name: RingkvCertificateExpiring with certificates that last a day
+    interval: 1h
+    input_series:
+      # This node fails to renew after 16 hours.
+      - series: 'ringkv_certificate_lifetime_seconds{job="ringkv", instance="a"}'
+        values: 86400x19
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="a", kind="node"}'
+        values: 86400x19
+      # This one renews, but its CA expires after 14 days and 18 hours.
+      - series: 'ringkv_certificate_lifetime_seconds{job="ringkv", instance="b"}'
+        values: 86400x19
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="b", kind="node"}'
+        values: 86400x15 144000x3
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="b", kind="ca"}'
+        values: 1274400x19
+      # This one has a certificate of the operator's PKI.
+      - series: 'ringkv_certificate_lifetime_seconds{job="ringkv", instance="c"}'
+        values: 0x19
+      - series: 'ringkv_certificate_expiry_timestamp_seconds{job="ringkv", instance="c", kind="node"}'
+        values: 1274400x19
+    alert_rule_test:
+      - {eval_time: 17h, alertname: RingkvCertificateExpiring, exp_alerts: []}
+      - eval_time: 19h
+        alertname: RingkvCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ringkv, instance: a, kind: node}
+            exp_annotations: {summary: "The node certificate of a expires within 14 days."}
+          - exp_labels: {severity: warning, job: ringkv, instance: b, kind: ca}
+            exp_annotations: {summary: "The ca certificate of b expires within 14 days."}
+          - exp_labels: {severity: warning, job: ringkv, instance: c, kind: node}
+            exp_annotations: {summary: "The node certificate of c expires within 14 days."}
