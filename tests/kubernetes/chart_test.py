@@ -7,7 +7,9 @@ from charts import CHART, REQUIRED, helm, pod_of, render
 from pods import ZONE
 from processes import ROOT
 
-EVERYTHING = {"backup": {"enabled": True}, "serviceMonitor": {"enabled": True}}
+EVERYTHING = {"backup": {"enabled": True, "repository": "/repository", "secret": "kv-restic"},
+              "serviceMonitor": {"enabled": True}}
+GUARD = {("ValidatingAdmissionPolicy", "kv.shop.ringkv"), ("ValidatingAdmissionPolicyBinding", "kv.shop.ringkv")}
 FIRST_PODS = "kv-0.kv-peers.shop.svc,kv-1.kv-peers.shop.svc,kv-2.kv-peers.shop.svc"
 
 
@@ -55,7 +57,7 @@ class Rules(unittest.TestCase):
 
     def test_there_is_one_stateful_set_and_no_secret(self):
         self.assertEqual(set(render()), {("StatefulSet", "kv"), ("Service", "kv"), ("Service", "kv-peers"),
-                                         ("PodDisruptionBudget", "kv"), ("Job", "kv-pre-upgrade")})
+                                         ("PodDisruptionBudget", "kv"), ("Job", "kv-pre-upgrade"), *GUARD})
         self.assertEqual(render(**EVERYTHING), self.manifests)
 
     def test_pods_start_in_parallel_on_machines_of_their_own(self):
@@ -103,7 +105,9 @@ class Rules(unittest.TestCase):
         self.assertEqual([container_of(self.node)[kind]["httpGet"] for kind in ("livenessProbe", "readinessProbe")],
                          [{"scheme": "HTTPS", "port": "http", "path": path}
                           for path in ("/healthz", "/readyz?caught_up=true")])
-        self.assertEqual((self.set["updateStrategy"], self.set["minReadySeconds"]), ({"type": "RollingUpdate"}, 10))
+        self.assertEqual((self.set["updateStrategy"], self.set["minReadySeconds"]),
+                         ({"type": "RollingUpdate", "rollingUpdate": {"partition": 0}}, 10))
+        self.assertEqual(container_of(self.node)["lifecycle"], {"preStop": {"sleep": {"seconds": 10}}})
 
     def test_one_node_may_be_evicted_at_a_time(self):
         budget = self.manifests["PodDisruptionBudget", "kv"]["spec"]
@@ -147,7 +151,7 @@ class Rules(unittest.TestCase):
                 spec, security = pod["spec"], pod["spec"]["securityContext"]
                 self.assertEqual([security[name] for name in ("runAsUser", "runAsGroup", "fsGroup")], [7400] * 3)
                 self.assertEqual((spec["terminationGracePeriodSeconds"], spec["automountServiceAccountToken"]),
-                                 (40, False))
+                                 (45, False))
                 self.assertEqual(container_of(pod)["securityContext"], {
                     "allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True,
                     "capabilities": {"drop": ["ALL"]}})
@@ -173,6 +177,18 @@ class Values(unittest.TestCase):
         self.assertEqual((claim["spec"]["storageClassName"], claim["spec"]["resources"]["requests"]["storage"]),
                          ("fast", "1Ti"))
 
+    def test_the_hook_and_the_guard_can_be_left_out(self):
+        self.assertEqual(render().keys() - render(skipHook=True).keys(), {("Job", "kv-pre-upgrade")})
+        self.assertEqual(render().keys() - render(rolloutGuard=False).keys(), GUARD)
+
+    def test_all_ports_can_listen_on_ipv6(self):
+        pod = node_pod(render(ipv6=True))
+        self.assertEqual([flag(pod, name) for name in ("--peer", "--client", "--resp", "--http")],
+                         [f"[::]:{port}" for port in range(7400, 7404)])
+
+    def test_openshift_chooses_the_ids_of_all_pods(self):
+        self.assertNotRegex(str(render(**EVERYTHING, openshift=True)), "'(runAsUser|runAsGroup|fsGroup)'")
+
     def test_further_addresses_to_join_follow_the_first_pods(self):
         pod = node_pod(render(env={"RINGKV_JOIN": "other"}))
         self.assertEqual(flag(pod, "--join"), FIRST_PODS + ",other")
@@ -187,7 +203,8 @@ class Values(unittest.TestCase):
                 ("kv", {"secret": "a/b"}, "/secret"), ("kv", {"nodes": 2}, "/nodes.*3"),
                 ("kv", {"nodes": "three"}, "/nodes.*integer"), ("kv", {"replicas": 5}, "'replicas' not allowed"),
                 ("kv", {"zones": "no"}, "/zones.*boolean"), ("kv", {"storage": {"size": "10GB"}}, "/storage/size"),
-                ("kv", {"backup": {"keep": 0}}, "/backup/keep"),
+                ("kv", {"backup": {"keep": 0}}, "/backup/keep"), ("kv", {"rolloutGuard": "off"}, "/rolloutGuard"),
+                ("kv", {"backup": {"enabled": True, "repository": "/repository"}}, "set backup.secret to"),
                 ("kv", {"backup": {"schedule": "daily"}}, "/backup/schedule"),
                 ("kv", {"env": {"RINGKV_LOG": ["debug"]}}, "/env/RINGKV_LOG"),
                 ("kv", {"env": {"RINGKV_NAME": "other"}}, "env.RINGKV_NAME can't be set"),

@@ -4,10 +4,15 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 import unittest
 
 import yaml
 from processes import ROOT, WAIT_S
+
+sys.path += [str(ROOT / "tests/manual"), str(ROOT / "tests/compatibility")]
+from old_release import COMMITS  # noqa: E402
+from pages import code_blocks  # noqa: E402
 
 CHART = ROOT / "packaging/helm/ringkv"
 REQUIRED = {"image": "ringkv:test", "secret": "kv-secret"}
@@ -35,6 +40,20 @@ def render(release="kv", **values):
     assert answer.returncode == 0, answer.stderr
     return {(manifest["kind"], manifest["metadata"]["name"]): manifest
             for manifest in yaml.safe_load_all(answer.stdout) if manifest}
+
+
+def pack_old_chart(release, folder):
+    archive = folder / f"ringkv-{release}.tgz"
+    subprocess.run(["git", "-C", ROOT, "archive", "--output", archive, f"{COMMITS[release]}:packaging/helm"],
+                   check=True)
+    return archive
+
+
+def restore_pod():
+    """Returns the manifest that the manual shows."""
+    (manifest,) = map(yaml.safe_load, code_blocks(ROOT / "docs/kubernetes.md", "yaml"))
+    manifest["metadata"]["namespace"] = NAMESPACE
+    return manifest
 
 
 def pod_of(owner, name=None):

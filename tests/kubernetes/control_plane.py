@@ -17,7 +17,7 @@ API_PORT = 6443
 ETCD, ETCD_PEER = "http://127.0.0.1:2379", "http://127.0.0.1:2380"
 # The node lifecycle controller is left out, because the stand-in for the kubelet sends no heartbeats.
 CONTROLLERS = ("statefulset", "job", "cronjob", "disruption", "endpointslice", "garbagecollector", "serviceaccount",
-               "persistentvolume-binder", "pvc-protection", "pv-protection")
+               "persistentvolume-binder", "pvc-protection", "pv-protection", "clusterrole-aggregation")
 
 
 class Refused(AssertionError):
@@ -64,7 +64,8 @@ class ControlPlane:
 
     def start_controllers(self):
         common = (f"--kubeconfig={self.kubeconfig}", "--leader-elect=false", "--secure-port=0")
-        self.start("kube-controller-manager", *common, f"--controllers={','.join(CONTROLLERS)}")
+        self.start("kube-controller-manager", *common, "--use-service-account-credentials",
+                   f"--controllers={','.join(CONTROLLERS)}")
         self.start("kube-scheduler", *common)
 
     def write_credentials(self):

@@ -1,8 +1,8 @@
 """Runs the manifest of a Pod as a process, roughly as a kubelet would. It needs no root, only user namespaces.
 
 A pod has its own network namespace, address and host name. Its container is the first process of a PID namespace, and
-runs as the pod's user without capabilities. The container's root has only ringkv's programs, /bin/sh and libraries.
-Claims and Secrets are folders. A shared /etc/hosts stands in for the cluster's DNS and for Services.
+runs as the pod's user without capabilities. The container's root has only ringkv's programs, restic, sh and libraries.
+Volumes are folders. A shared /etc/hosts stands in for the cluster's DNS and for Services.
 
 There is only one real user, so the modes of files are as in Kubernetes but their owners are not.
 """
@@ -25,8 +25,7 @@ import time
 
 from processes import BIN, WAIT_S, wait_until
 
-SUBNET = ipaddress.ip_network("10.244.0.0/16")
-GATEWAY = str(SUBNET[1])  # the address of the test itself
+IPV4, IPV6 = ipaddress.ip_network("10.244.0.0/16"), ipaddress.ip_network("fd00:10:244::/64")
 ZONE = "topology.kubernetes.io/zone"
 OUTER = ("unshare", "--map-root-user", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
 ISOLATED = "KUBERNETES_TEST_IS_ISOLATED"
@@ -69,6 +68,9 @@ class Network:
     is the build under test. Call publish() after changing `services` or a pod's `ready`.
     """
 
+    def __init__(self, subnet=IPV4):
+        self.subnet = subnet
+
     def __enter__(self):
         assert ISOLATED in os.environ, "call isolate() first"
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="ringkv-test-"))
@@ -82,7 +84,7 @@ class Network:
         self.numbers = itertools.count(2)
         self.lock = threading.RLock()
         shell(f"ip link set lo up; ip link add switch address 02:00:00:00:00:01 type bridge;"
-              f"ip address add {GATEWAY}/{SUBNET.prefixlen} dev switch; ip link set switch up")
+              f"{self.add_address(self.subnet[1], 'switch')}; ip link set switch up")
         self.publish()
         return self
 
@@ -93,6 +95,10 @@ class Network:
             pod.delete(grace=False)
         shell("ip link delete switch")
         shutil.rmtree(self.folder)
+
+    def add_address(self, ip, device):
+        """Returns the command. Without nodad, an IPv6 address is unusable at first."""
+        return f"ip address add {ip}/{self.subnet.prefixlen} dev {device} {'nodad' if self.subnet == IPV6 else ''}"
 
     def set_secret(self, name, files):
         """`files` maps names to bytes. Running pods see the change."""
@@ -156,7 +162,7 @@ class Pod:
         self.ready = False
         self.process = None
         number = next(network.numbers)
-        self.ip = str(SUBNET[number])
+        self.ip = str(network.subnet[number])
         self.folder = network.folder / f"{self.name}.{number}"
         self.folder.mkdir()
         self.connect(f"port{number}")
@@ -174,7 +180,7 @@ class Pod:
         shell(f"ip link add {port} type veth peer name eth0 netns {self.sandbox.pid};"
               f"ip link set {port} master switch up")
         shell(f"hostname {self.hostname}; ip link set lo up;"
-              f"ip address add {self.ip}/{SUBNET.prefixlen} dev eth0; ip link set eth0 up", *self.enter)
+              f"{self.network.add_address(self.ip, 'eth0')}; ip link set eth0 up", *self.enter)
 
     def write_secrets(self):
         """As in Kubernetes, each file is a link into ..data, which is a link that is replaced in one step."""
@@ -199,9 +205,11 @@ class Pod:
 
     def volume(self, name):
         (volume,) = [volume for volume in self.spec["volumes"] if volume["name"] == name]
-        if "secret" in volume:
-            return self.folder / "volumes" / name
-        return self.network.claim(volume["persistentVolumeClaim"]["claimName"])
+        if "persistentVolumeClaim" in volume:
+            return self.network.claim(volume["persistentVolumeClaim"]["claimName"])
+        folder = self.folder / "volumes" / name
+        folder.mkdir(parents=True, exist_ok=True)
+        return folder
 
     def apply_fs_group(self):
         """Some drivers ignore fsGroupChangePolicy, so this opens all files to the group for every new pod."""
@@ -217,6 +225,9 @@ class Pod:
 
     def variables(self):
         variables = {}
+        for source in (entry["secretRef"] for entry in self.container.get("envFrom", [])):
+            if source["name"] in self.network.secrets or not source.get("optional"):
+                variables |= {name: value.decode() for name, value in self.network.secrets[source["name"]].items()}
         for entry in self.container.get("env", []):
             variables[entry["name"]] = (self.field(entry["valueFrom"]["fieldRef"]["fieldPath"]) if "valueFrom" in entry
                                         else expand(entry.get("value", ""), variables))
@@ -229,6 +240,8 @@ class Pod:
         for path in ("/lib", "/lib64", "/usr/lib", "/bin/sh", "/etc/ld.so.cache"):
             if os.path.exists(path):
                 yield path, path, True
+        if restic := shutil.which("restic"):
+            yield restic, "/bin/restic", True
         for path in ("/dev/null", "/dev/urandom"):
             yield path, path, False
         for mount in self.container.get("volumeMounts", []):

@@ -1,29 +1,31 @@
 """The pods that the chart renders run as processes, through the life of a release."""
 import http.client
 import json
+import os
+import shutil
 import socket
 import ssl
 import sys
 import unittest
 
 import pods
-import yaml
-from charts import NAMESPACE, REQUIRED, pod_of, render
+from charts import NAMESPACE, REQUIRED, pod_of, render, restore_pod
 from processes import FORBIDDEN, LONG, ROOT, WAIT_S, WRONG_USE, wait_until
 from releases import Release
 
-sys.path += [str(ROOT / "tests/manual"), str(ROOT / "tests/redis")]
+sys.path.append(str(ROOT / "tests/redis"))
 from connections import Connection  # noqa: E402
-from pages import code_blocks  # noqa: E402
 
 KEYS = {f"key-{number}": f"value-{number}" for number in range(2000)}
 
 
 class ReleaseTest(unittest.TestCase):
+    subnet = pods.IPV4
+
     def setUp(self):
         if not ISOLATED:
             self.skipTest("this system does not let us make namespaces")
-        self.network = self.enterContext(pods.Network())
+        self.network = self.enterContext(pods.Network(self.subnet))
         self.addCleanup(self.show_logs)
 
     def show_logs(self):
@@ -102,6 +104,17 @@ class Installing(ReleaseTest):
         pod = release.create(0)
         self.assertEqual(pod.process.wait(WAIT_S), WRONG_USE)
         self.assertIn("rack '': must have 1 to 64 characters", pod.log())
+
+
+@unittest.skipUnless(os.path.exists("/proc/net/if_inet6"), "this kernel has no IPv6")
+class Ipv6(ReleaseTest):
+    subnet = pods.IPV6
+
+    def test_pods_with_only_ipv6_addresses_found_a_cluster(self):
+        release = self.install(ipv6=True)
+        release.kvctl("put", "greeting", "hello")
+        answer = release.nodes[0].execute("kvctl", "--data", "/var/lib/ringkv/data", "get", "greeting")
+        self.assertEqual(answer.stdout, "hello", answer.stderr)
 
 
 @unittest.skipUnless(LONG, "for --long")
@@ -264,6 +277,42 @@ class Upgrades(ReleaseTest):
 
 @unittest.skipUnless(LONG, "for --long")
 class Backups(ReleaseTest):
+    def replace_cluster(self):
+        for ordinal in range(3):
+            self.release.delete(ordinal, grace=False)
+            self.release.delete_claim(ordinal)
+        self.release.apply()
+        self.assertEqual(self.release.dump(), {})
+        self.network.set_secret("kv", self.network.secrets[REQUIRED["secret"]])
+
+    def run_pod(self, manifest):
+        pod = pods.Pod(self.network, manifest).start()
+        self.assertEqual(pod.process.wait(5 * WAIT_S), 0, pod.log())
+
+    def run_with_repository(self, manifest):
+        """A volume stands in for the object store. As on OpenShift, the image doesn't know the user."""
+        spec = manifest["spec"]
+        spec["volumes"].append({"name": "remote", "persistentVolumeClaim": {"claimName": "remote"}})
+        spec["containers"][0]["volumeMounts"].append({"name": "remote", "mountPath": "/remote"})
+        spec["securityContext"] |= {"runAsUser": 1000680000, "runAsGroup": 0, "fsGroup": 1000680000}
+        self.run_pod(manifest)
+
+    def test_the_repository_alone_restores_what_the_cron_job_has_uploaded(self):
+        self.network.set_secret("kv-restic", {"RESTIC_PASSWORD": b"a password"})
+        release = self.install_with_keys(backup={"enabled": True, "repository": "/remote/kv", "secret": "kv-restic"})
+        cron_job = release.manifests["CronJob", "kv-backup"]
+        self.run_with_repository(pod_of(cron_job))
+        shutil.rmtree(self.network.claim("kv-backup"))
+        self.replace_cluster()
+
+        manifest = restore_pod()
+        manifest["spec"]["containers"][0]["command"].append("--download=/remote/kv")
+        manifest["spec"]["volumes"][-1] = {"name": "backups", "emptyDir": {}}
+        self.run_with_repository(manifest)
+
+        self.assertEqual(release.dump(), KEYS)
+        self.run_with_repository(pod_of(cron_job))
+
     def test_the_cron_job_makes_backups_that_the_pod_of_the_manual_restores(self):
         release = self.install_with_keys(backup={"enabled": True, "keep": 2})
         (binding,) = [job for (_, name), job in release.manifests.items() if name.startswith("kv-bind-")]
@@ -274,24 +323,17 @@ class Backups(ReleaseTest):
             self.assertEqual(code, 0, log)
             self.assertRegex(log, rf"^backup \S+: {kind}, .*\nremoved 0 backups.*\n$")
         before = release.dump()
-        for ordinal in range(3):
-            release.delete(ordinal, grace=False)
-            release.delete_claim(ordinal)
-        release.apply()
-        self.assertEqual(release.dump(), {})
+        self.replace_cluster()
 
-        (manifest,) = map(yaml.safe_load, code_blocks(ROOT / "docs/kubernetes.md", "yaml"))
-        manifest["metadata"]["namespace"] = NAMESPACE
-        self.network.set_secret("kv", self.network.secrets[REQUIRED["secret"]])
-        restore = pods.Pod(self.network, manifest).start()
+        manifest = restore_pod()
+        self.run_pod(manifest)
 
-        self.assertEqual(restore.process.wait(WAIT_S), 0, restore.log())
         self.assertEqual(release.dump(), before)
 
         cron_job = release.manifests["CronJob", "kv-backup"]
         self.assertIn("--full", release.run_job(cron_job)[1])
         manifest["spec"]["containers"][0]["command"][-2:-1] = ["backup", "create", "--full"]
-        self.assertEqual(pods.Pod(self.network, manifest).start().process.wait(WAIT_S), 0)
+        self.run_pod(manifest)
         code, log = release.run_job(cron_job)
         self.assertEqual(code, 0, log)
 

@@ -25,6 +25,20 @@ resources:
 # Spread the pods over zones, and use each pod's zone as its rack. This needs Kubernetes 1.35.
 zones: true
 
+# Listen on [::] instead of 0.0.0.0. Set this if the cluster's primary address family is IPv6.
+ipv6: false
+
+# Let the cluster choose the pods' user, group and fsGroup, instead of 7400.
+openshift: false
+
+# Leave out the pre-upgrade hook, as --no-hooks does. Argo CD needs this for its first sync. Never lower `nodes` with it.
+skipHook: false
+
+# Keep a rollout from stopping a ready pod while another is unready: true, false or auto.
+# The guard is a ValidatingAdmissionPolicy with a binding, so it needs cluster-wide rights. `helm uninstall` keeps both.
+# auto turns it on for a new release, and leaves an installed release as it is.
+rolloutGuard: auto
+
 # Further settings of kvnode, such as RINGKV_MEMORY: 2GiB.
 env: {}
 
@@ -33,6 +47,10 @@ backup:
   enabled: false
   schedule: "0 3 * * *"
   keep: 14
+  # A restic repository that also gets each backup, such as s3:https://HOST/BUCKET/PATH.
+  repository: ""
+  # The name of a Secret with restic's variables: RESTIC_PASSWORD, and credentials such as AWS_ACCESS_KEY_ID.
+  secret: ""
   storage:
     size: 20Gi
     className: ""

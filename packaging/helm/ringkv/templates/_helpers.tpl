@@ -46,16 +46,28 @@ app.kubernetes.io/component: {{ last . }}
 {{- list $name (trimSuffix ".svc" $service) $service (print $service ".cluster.local") $further | compact | join "," -}}
 {{- end }}
 
+{{/* Is empty if the rollout guard is off. `auto` adds none to an installed release, whose owner may lack the rights. */}}
+{{- define "ringkv.isGuarded" -}}
+{{- if kindIs "bool" .Values.rolloutGuard -}}
+{{- ternary "true" "" .Values.rolloutGuard -}}
+{{- else -}}
+{{- $budget := lookup "policy/v1" "PodDisruptionBudget" .Release.Namespace (include "ringkv.name" .) -}}
+{{- empty $budget | ternary "true" (dig "metadata" "annotations" "ringkv/rollout-guard" "" $budget) -}}
+{{- end -}}
+{{- end }}
+
 {{- define "ringkv.podSettings" -}}
 automountServiceAccountToken: false
 # The variables of a Service whose name begins with "ringkv" could pass for settings.
 enableServiceLinks: false
-terminationGracePeriodSeconds: 40
+terminationGracePeriodSeconds: 45
 securityContext:
   runAsNonRoot: true
+  {{- if not .Values.openshift }}
   runAsUser: 7400
   runAsGroup: 7400
   fsGroup: 7400
+  {{- end }}
   # Otherwise, each start would open all of the volume's files to the group again.
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:

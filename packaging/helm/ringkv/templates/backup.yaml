@@ -23,6 +23,7 @@ spec:
 
 {{- if .Values.backup.enabled }}
 {{- $name := include "ringkv.name" . }}
+{{- $repository := .Values.backup.repository }}
 {{- $labels := include "ringkv.labels" (list . "backup") -}}
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -76,12 +77,22 @@ spec:
                 # The volume's own directory belongs to root, and has lost+found.
                 - /var/backups/ringkv
                 - --keep={{ .Values.backup.keep }}
+              {{- if $repository }}
+                - {{ print "--upload=" $repository | quote }}
+              envFrom:
+                - secretRef:
+                    name: {{ required "set backup.secret to the name of a Secret with RESTIC_PASSWORD" .Values.backup.secret | quote }}
+              env:
+                - {name: RESTIC_CACHE_DIR, value: /tmp/restic}
+              {{- end }}
               resources:
-                requests: {cpu: 100m, memory: 256Mi}
+                requests: {cpu: 100m, memory: {{ empty $repository | ternary "256Mi" "768Mi" }}}
               volumeMounts:
                 - {name: backups, mountPath: /var/backups}
                 {{- include "ringkv.secretMount" . | nindent 16 }}
+                - {name: tmp, mountPath: /tmp}
           volumes:
+            - {name: tmp, emptyDir: {}}
             {{- include "ringkv.backupClaim" . | nindent 12 }}
             {{- include "ringkv.secretVolume" (list . "ca.crt" "backup.token") | nindent 12 }}
 {{- end }}

@@ -1,4 +1,5 @@
 {{- /* Helm runs this before it applies anything else, so it may use only the Secret and what is already installed. */ -}}
+{{- if not .Values.skipHook -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -33,3 +34,4 @@ spec:
             requests: {cpu: 10m, memory: 64Mi}
           volumeMounts: {{- include "ringkv.secretMount" . | nindent 12 }}
       volumes: {{- include "ringkv.secretVolume" (list . "ca.crt" "admin.token") | nindent 8 }}
+{{- end }}

@@ -1,6 +1,7 @@
 {{- $name := include "ringkv.name" . }}
 {{- $labels := include "ringkv.labels" (list . "node") }}
 {{- $host := print "$(POD_NAME)." (include "ringkv.podDomain" .) }}
+{{- $any := empty .Values.ipv6 | ternary "0.0.0.0" "[::]" }}
 {{- /* Nothing in the pod template may depend on `nodes`, or scaling would restart all pods. */}}
 {{- $flags := dict
   "name" "$(POD_NAME)"
@@ -8,10 +9,10 @@
   "cluster-secret-file" "/etc/ringkv/secret/cluster.secret"
   "bootstrap-expect" "3"
   "join" (list (include "ringkv.firstPods" .) (get (.Values.env | default dict) "RINGKV_JOIN") | compact | join ",")
-  "peer" "0.0.0.0:7400"
-  "client" "0.0.0.0:7401"
-  "resp" "0.0.0.0:7402"
-  "http" "0.0.0.0:7403"
+  "peer" (print $any ":7400")
+  "client" (print $any ":7401")
+  "resp" (print $any ":7402")
+  "http" (print $any ":7403")
   "advertise-peer" (print $host ":7400")
   "advertise-client" (print $host ":7401")
   "tls-lifetime" "24h"
@@ -44,6 +45,8 @@ spec:
   minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
+    # Without this, a broken pod that is deleted during a rollout can return with its old settings.
+    rollingUpdate: {partition: 0}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -112,9 +115,10 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 3
           lifecycle:
-            # The client Service needs a moment to drop a pod. kvnode then stops within 30 of the remaining 35 seconds.
+            # The client Service needs a moment to drop a pod. The sleep also stands in for minReadySeconds, which the
+            # rollout guard and Kubernetes before 1.34 ignore. kvnode then stops within 30 of the remaining 35 seconds.
             preStop:
-              sleep: {seconds: 5}
+              sleep: {seconds: 10}
           {{- with .Values.resources }}
           resources: {{- toYaml . | nindent 12 }}
           {{- end }}
