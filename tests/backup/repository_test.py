@@ -96,6 +96,8 @@ class Local(RepositoryCase):
         for variable, message in (("PATH", "restic is not on the PATH"), ("RESTIC_PASSWORD_FILE", "needs a password")):
             with unittest.mock.patch.dict(self.variables, {variable: ""}):
                 self.assertIn(message, self.failed_upload(WRONG_USE))
+        for timeout in ("0", "1000000d"):
+            self.assertIn("--repository-timeout", self.failed_upload(WRONG_USE, ("--repository-timeout", timeout)))
         self.assertIn("no such repository", self.download(self.node, "download", code=WRONG_USE).stderr)
         for self.repository, message in (("", "absolute path"), ("bucket/ringkv", "absolute path"),
                                          (self.backups / "repository", "must not be inside")):

@@ -1,6 +1,7 @@
 """A real S3 server on loopback, and a link to it that can stall."""
 import contextlib
 import json
+import pathlib
 import select
 import socket
 import socketserver
@@ -41,6 +42,8 @@ def s3_server(folder):
             yield ports["s3.port"]
         finally:
             server.kill()
+            for name, port in ports.items():  # No flag moves these sockets.
+                pathlib.Path(f"/tmp/seaweedfs-{name.split('.')[0]}-grpc-{port}.sock").unlink(missing_ok=True)
 
 
 class Link(socketserver.ThreadingTCPServer):

@@ -172,6 +172,8 @@ Result<std::string> run_restic(const Restic& restic, std::vector<std::string> wo
 }  // namespace
 
 Status Restic::probe() const {
+  if (timeout.count() <= 0 || timeout > std::chrono::days(1))
+    return invalid_argument("--repository-timeout must be between 1ms and 1d");
   const Status status = run_restic(*this, {"cat", "config", "--no-lock"}, ".", [] { return false; }).status();
   return status.code() == StatusCode::kUnavailable
              ? unavailable("can't open the repository: " + status.message())
