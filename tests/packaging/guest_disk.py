@@ -8,7 +8,7 @@ from debian_root import CACHE, DebianRoot, base_system, output_of
 
 AGENT = pathlib.Path(__file__).with_name("guest_agent.py")
 PACKAGES = ("linux-image-cloud-amd64", "systemd-sysv", "systemd-container", "udev", "dbus", "iproute2", "apparmor",
-            "docker.io", "docker-compose", "restic", "sudo", "curl", "jq", "python3-redis")
+            "docker.io", "restic", "sudo", "curl", "jq", "python3-redis")
 AGENT_UNIT = r"""[Unit]
 Requires=dev-virtio\x2dports-agent.device
 After=dev-virtio\x2dports-agent.device
