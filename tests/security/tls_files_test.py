@@ -253,7 +253,8 @@ class OwnCa(FilesCase):
     def test_a_client_with_hundreds_of_connections_does_not_time_out(self):
         node = self.node("--tls").start()
         # This tests the handshakes. With more requests in flight, a slow machine would rightly refuse some as a flood.
-        answer = run("kvbench", "--data", node.data, "--connections", "600", "--depth", "1", "--duration", "1", "--json")
+        answer = run("kvbench", "--data", node.data, "--connections", "600", "--depth", "1", "--duration", "1",
+                     "--json")
         self.assertEqual(answer.returncode, DONE, answer.stderr)
         self.assertEqual(json.loads(answer.stdout)["errors"], 0)
 
