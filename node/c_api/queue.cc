@@ -45,8 +45,9 @@ using ringkv::c_api::refuse;
 ringkv_queue_t::Call& ringkv_queue_t::add(uint64_t tag, Call call) {
   if (process.is_inherited())
     refuse(RINGKV_FORBIDDEN, "the queue was made before a fork, and belongs to the parent");
-  const auto added = calls.try_emplace(tag, std::move(call));
+  const auto added = calls.try_emplace(tag);
   if (!added.second) refuse(RINGKV_INVALID_ARGUMENT, ringkv::cat("tag ", tag, " is in use in this queue"));
+  added.first->second = std::move(call);
   return added.first->second;
 }
 
