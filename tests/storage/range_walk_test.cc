@@ -295,7 +295,7 @@ TEST(RangeSlice, ARecordLargerThanTheBoundComesAlone) {
   WalkFixture fixture;
   fixture.put_some(100, 10);
   const auto middle = std::next(fixture.stored.begin(), 50);
-  const std::string key(middle->first.substr(middle->first.find('k')));
+  const std::string key(middle->first.substr(middle->first.rfind('k')));
   const Dot dot{sample::kB, 1};
   fixture.put(middle->second.place.storage_key.find("bucket") == std::string::npos ? "" : "bucket", key,
               {sample::context({dot}), {sample::value(dot, std::string(50'000, 'x'))}});
