@@ -208,7 +208,7 @@ const std::vector<Setting>& all_settings() {
                        "It is required if --client is 0.0.0.0 or [::]."},
                       &Options::advertised_client_address, kClientPortDefault),
       address_setting({"advertise-resp", "HOST:PORT",
-                       "Address that Redis clients learn through Sentinel (default: same as --resp)\n"
+                       "Address that Sentinel names (default: same as --resp)\n"
                        "If --resp listens on every address, the default has the host of the advertised "
                        "client address, or else of the peer address."},
                       &Options::advertised_resp_address, kRespPortDefault),
