@@ -3,6 +3,7 @@
 The first use of a release builds it from the git history into build/. RINGKV_OLD_BIN may name folders that already have
 the programs of a release, separated by colons.
 """
+import contextlib
 import functools
 import os
 import pathlib
@@ -77,14 +78,20 @@ def old_kvctl(node, *words, code=DONE):
     return answer
 
 
-def old_python(script, *arguments, release=V0_2):
-    """Runs a script with the Python module and the shared library of a release, and returns its output."""
+@contextlib.contextmanager
+def old_python_environment(release):
+    """In this environment, Python imports the module and loads the shared library of a release."""
     library = programs_of(release).parent / "lib/libringkv.so.0"
     assert library.exists(), f"{library} is missing; delete build/release-{release}, or complete RINGKV_OLD_BIN"
     with tempfile.TemporaryDirectory() as folder:
         module = pathlib.Path(folder) / "module.zip"
         subprocess.run(["git", "-C", ROOT, "archive", "--output", module, f"{COMMITS[release]}:python"], check=True)
-        environment = {**os.environ, "PYTHONPATH": str(module), "RINGKV_LIBRARY": str(library)}
+        yield {**os.environ, "PYTHONPATH": str(module), "RINGKV_LIBRARY": str(library)}
+
+
+def old_python(script, *arguments, release=V0_2):
+    """Runs a script with the Python module and the shared library of a release, and returns its output."""
+    with old_python_environment(release) as environment:
         return subprocess.run([sys.executable, "-c", script, *arguments], env=environment, check=True, text=True,
                               stdout=subprocess.PIPE, timeout=5 * WAIT_S).stdout
 

@@ -7,7 +7,7 @@ import unittest
 
 from backups import ctl
 from clients import Counting
-from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
+from loads import STOPPING_IN_0_3, check_failures, kvctl_for_each_first_node, wait_for_more_writes
 from old_release import NEW, V0_3, VersionedCluster, old_python
 from processes import LONG, dump, wait_converged, wait_joined, wait_until
 from registers import BUCKET, Registers
@@ -59,9 +59,7 @@ class Upgrade(unittest.TestCase):
                 cluster.restart(node, version, meanwhile=write)
                 write()
             registers.finish(nodes)
-        # A put can fail if it reaches a node of 0.3.0 that is stopping.
-        puts.refused = [failure for failure in puts.refused if "is stopping: ask another node" not in failure[-1]]
-        check_failures([puts], stops=len(steps))
+        check_failures([puts], stops=len(steps), allowed=STOPPING_IN_0_3)
         wait_converged(n1)
         puts.check_kept(dump(n1))
         self.assertEqual(n1.json("scrub")["problems"], [])
