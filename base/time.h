@@ -33,6 +33,9 @@ class Clock {
   virtual ~Clock() = default;
   virtual Time now() const = 0;
   virtual WallMicros wall_now() const = 0;
+  // Returns the CPU time of the calling thread, which costs a system call. A clock that can't measure it
+  // returns the elapsed time.
+  virtual Duration thread_time() const { return now().time_since_epoch(); }
 };
 
 }  // namespace ringkv

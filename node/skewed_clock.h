@@ -13,6 +13,7 @@ class SkewedClock final : public Clock {
   void skew(int64_t offset_micros) { offset_micros_ = offset_micros; }
 
   Time now() const override { return clock_.now(); }
+  Duration thread_time() const override { return clock_.thread_time(); }
   WallMicros wall_now() const override {
     return static_cast<WallMicros>(static_cast<int64_t>(clock_.wall_now()) + offset_micros_);
   }

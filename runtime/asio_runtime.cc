@@ -344,6 +344,12 @@ WallMicros AsioRuntime::wall_now() const {
   return static_cast<WallMicros>(std::chrono::duration_cast<std::chrono::microseconds>(since_1970).count());
 }
 
+Duration AsioRuntime::thread_time() const {
+  timespec used{};
+  if (clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used) != 0) return Clock::thread_time();
+  return std::chrono::seconds(used.tv_sec) + Duration(used.tv_nsec / 1000);
+}
+
 void AsioRuntime::run(Lane lane, std::function<void()> work, std::function<void()> then) {
   impl_->run(lane, std::move(work), std::move(then));
 }

@@ -88,6 +88,7 @@ class AsioRuntime final : public Clock, public Executor {
 
   Time now() const override;
   WallMicros wall_now() const override;
+  Duration thread_time() const override;
 
   void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
   // When on_turn_end() calls this, the loop's thread does the work once the turn's output has left. The

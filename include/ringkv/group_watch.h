@@ -34,7 +34,7 @@ struct GroupChanges {
   // `changes` has all keys of these slices, changed or not. Their other keys are gone.
   std::vector<uint32_t> replaced;
   std::string after;  // This cursor works at every node, and never expires.
-  bool more = false;  // Not all changes have fitted, so the next call answers at once.
+  bool more = false;  // The answer is full, and the next call returns further changes at once.
 };
 
 }  // namespace ringkv

@@ -1,13 +1,15 @@
 """A script that exceeds a limit gets an error and writes nothing. Its node keeps serving, and stays a member."""
+import signal
+import time
 import unittest
 
 from connections import Connection, Error, encode, plain
 from following import done
-from processes import LONG, Cluster, wait_joined, wait_until
+from processes import LONG, Cluster, Node, wait_joined, wait_until
 
 ENDLESS = "while true do end"
 LONG_TEXT = "local s = ('a'):rep(2^20) "
-# On a busy machine, any of these scripts may run out of time before it reaches its own limit.
+# On a slow machine, any of these scripts may run out of time before it reaches its own limit.
 LIMIT = r"^ERR .*limit"
 
 
@@ -155,6 +157,20 @@ class Limits(unittest.TestCase):
         commands = [["MULTI"], ["SET", "k", "new"], *[["EVAL", ENDLESS, 1, "k"]] * 2000, ["EXEC"]]
         self.expect_error("^OVERLOADED ", self.connection.pipeline(commands)[-1])
         self.assertEqual(self.connection.call("GET", "k"), b"old")
+
+
+class Pauses(unittest.TestCase):
+    def test_a_frozen_node_finishes_its_script(self):
+        count, replies = 20, set()
+        with Node(resp=True) as node, Connection(node.resp_port) as connection:
+            for _ in range(5):
+                connection.send(encode("EVAL", "for i = 1, 9e5 do end return 1", 0) * count)
+                time.sleep(0.01)
+                node.freeze()
+                time.sleep(0.4)
+                node.process.send_signal(signal.SIGCONT)
+                replies |= {plain(connection.read()) for _ in range(count)}
+        self.assertEqual({reply for reply in replies if not str(reply).startswith("OVERLOADED ")}, {1})
 
 
 if __name__ == "__main__":

@@ -15,9 +15,16 @@ class FakeClock final : public Clock {
   Time now() const override { return now_; }
   WallMicros wall_now() const override { return 0; }
   void advance(Duration by) { now_ += by; }
+  Duration thread_time() const override { return now_.time_since_epoch() - paused_; }
+  // The time passes while the thread does not run.
+  void pause(Duration time) {
+    advance(time);
+    paused_ += time;
+  }
 
  private:
   Time now_{std::chrono::hours(1)};
+  Duration paused_{};
 };
 
 class FakeTransport final : public Transport {

@@ -22,7 +22,7 @@ struct ScriptLimits {
   uint64_t steps = 1'000'000;
   size_t memory_bytes = size_t{64} << 20;  // everything that it allocates, including what it frees again
   size_t reply_bytes = size_t{8} << 20;
-  // This catches single instructions that are slow, such as comparisons of very long strings.
+  // This is CPU time. It catches single instructions that are slow, such as comparisons of very long strings.
   Duration time = std::chrono::milliseconds(250);
 };
 

@@ -20,7 +20,11 @@ constexpr size_t kLuaBytesBetweenHooks = size_t{4} << 20;
 }  // namespace
 
 LuaState::LuaState(const ScriptLimits& limits, const Clock& clock)
-    : limits_(limits), clock_(clock), deadline_(clock.now() + limits.time), steps_left_(limits.steps) {}
+    : limits_(limits),
+      clock_(clock),
+      thread_time_max_(clock.thread_time() + limits.time),
+      next_time_check_(clock.now() + limits.time),
+      steps_left_(limits.steps) {}
 
 LuaState& LuaState::of(lua_State* lua) {
   void* state = nullptr;
@@ -47,7 +51,7 @@ void LuaState::spend_steps(uint64_t steps) {
     stop(Limit::kSteps);
   }
   steps_left_ -= steps;
-  if (clock_.now() > deadline_) stop(Limit::kTime);
+  if (clock_.now() > next_time_check_) check_time();
   if (reinterpret_cast<uintptr_t>(__builtin_frame_address(0)) + kLuaCStackBytesMax < stack_begin_)
     stop(Limit::kStack);
 }
@@ -103,6 +107,12 @@ std::byte* LuaState::add_block(size_t bytes) {
     exceeded_ = Limit::kMemory;  // We must leave the handler before we jump.
   }
   stop(exceeded_);
+}
+
+void LuaState::check_time() {
+  const Duration left = thread_time_max_ - clock_.thread_time();
+  if (left <= Duration::zero()) stop(Limit::kTime);
+  next_time_check_ = clock_.now() + left;
 }
 
 void LuaState::set_hook() {

@@ -51,12 +51,14 @@ class LuaState {
 
   void* allocate(size_t bytes);
   std::byte* add_block(size_t bytes);
+  void check_time();
   void set_hook();
   std::string limit_error() const;
 
   const ScriptLimits limits_;
   const Clock& clock_;
-  const Time deadline_;
+  const Duration thread_time_max_;
+  Time next_time_check_;  // The CPU time is slow to read, and can't be used up before this moment.
 
   lua_State* lua_ = nullptr;
   std::jmp_buf exit_ = {};

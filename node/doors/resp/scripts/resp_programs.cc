@@ -1,6 +1,7 @@
 #include "node/doors/resp/scripts/resp_programs.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <span>
@@ -18,6 +19,27 @@
 
 namespace ringkv {
 namespace {
+
+// Measures for how long a program has held the loop. Waiting for a busy CPU counts, because it delays other
+// requests too. But a pause of the process must not use up the budget, so the CPU time bounds the result.
+class ProgramTimer {
+ public:
+  explicit ProgramTimer(const Clock& clock) : clock_(clock) {}
+
+  Duration cost() const {
+    const Duration elapsed = clock_.now() - began_;
+    if (elapsed < kShortestPause) return elapsed;
+    return std::min(elapsed, kSlowdownMax * (clock_.thread_time() - thread_time_before_));
+  }
+
+ private:
+  static constexpr Duration kShortestPause = std::chrono::milliseconds(1);
+  static constexpr int kSlowdownMax = 10;
+
+  const Clock& clock_;
+  const Duration thread_time_before_ = clock_.thread_time();
+  const Time began_ = clock_.now();
+};
 
 ProgramEnd too_busy_for_program() { return {.reply = "", .has_failed = true}; }
 
@@ -52,7 +74,7 @@ Status check_script_size(std::string_view source) {
 
 ProgramEnd RespPrograms::run(std::string_view program, ProgramKey& key) {
   if (budget_.is_turn_over()) return too_busy_for_program();
-  const Time began = clock_.now();
+  const ProgramTimer timer(clock_);
   const std::optional<RespProgram> decoded = decode_resp_program(program);
   const RespCommand* command = decoded ? command_of_program(decoded->arguments) : nullptr;
   if (!decoded || command == nullptr) {
@@ -68,7 +90,7 @@ ProgramEnd RespPrograms::run(std::string_view program, ProgramKey& key) {
   const RespRandomScope random(random_);
   resp_run_at_owner(*command, decoded->arguments, key, out);
   end.has_failed = end.reply.starts_with('-');
-  budget_.charge_turn(clock_.now() - began);
+  budget_.charge_turn(timer.cost());
   return end;
 }
 
@@ -76,9 +98,9 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
                                     const NamedKeys& keys, const RefuseWrite& refuse_write) {
   const std::string& source = arguments[RespScript::kSourcePlace];
   if (const Status status = check_script_size(source); !status.ok()) return refused_program(status);
-  const Time began = clock_.now();
-  if (!may_compile(source, began)) return too_busy_for_program();
-  const bool has_credit = budget_.has_credit(began);
+  const ProgramTimer timer(clock_);
+  if (!may_compile(source)) return too_busy_for_program();
+  const bool has_credit = budget_.has_credit(clock_.now());
   const size_t key_count = RespScript::key_count(arguments);
   const std::span<const std::string> rest = std::span(arguments).subspan(RespScript::kKeyPlace);
   const ScriptLimits limits = has_credit ? ScriptLimits() : budget_.allowance();
@@ -91,23 +113,23 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
                                     .seed = random_.next(),
                                     .limits = limits},
                                    calls, clock_);
-  budget_.charge(clock_.now() - began, ended.steps);
+  budget_.charge(timer.cost(), ended.steps);
   if (ended.has_exceeded_limit && !has_credit) return too_busy_for_program();
   return std::move(ended.end);
 }
 
 std::string RespPrograms::compile_error(std::string_view source) {
   if (!has_lua()) return {};
-  const Time began = clock_.now();
-  if (!may_compile(source, began)) return resp_error(scripts_are_over_budget());
+  const ProgramTimer timer(clock_);
+  if (!may_compile(source)) return resp_error(scripts_are_over_budget());
   std::string error = lua_compile_error(source, clock_);
-  budget_.charge(clock_.now() - began, 0);
+  budget_.charge(timer.cost(), 0);
   return error;
 }
 
-bool RespPrograms::may_compile(std::string_view source, Time now) {
+bool RespPrograms::may_compile(std::string_view source) {
   return !budget_.is_turn_over() &&
-         (budget_.has_credit(now) || source.size() <= ScriptBudget::kAllowanceSourceBytes);
+         (budget_.has_credit(clock_.now()) || source.size() <= ScriptBudget::kAllowanceSourceBytes);
 }
 
 }  // namespace ringkv

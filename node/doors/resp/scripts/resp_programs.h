@@ -40,7 +40,7 @@ class RespPrograms final : public ProgramRunner {
   void on_turn_end() { budget_.on_turn_end(); }
 
  private:
-  bool may_compile(std::string_view source, Time now);
+  bool may_compile(std::string_view source);
 
   const Clock& clock_;
   Random& random_;

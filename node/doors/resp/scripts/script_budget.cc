@@ -19,8 +19,7 @@ bool ScriptBudget::has_credit(Time now) {
   return credit_ > Duration::zero();
 }
 
-// The longer time lets a short script survive a pause of its thread. A deep debt shows that scripts use it
-// up.
+// A short script gets some spare time, unless a deep debt shows that scripts use that up.
 ScriptLimits ScriptBudget::allowance() const {
   return {.steps = kAllowanceSteps,
           .memory_bytes = size_t{1} << 20,

@@ -33,6 +33,8 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
     if (operation.kind == Operation::Kind::kRead) return {.number = 1, .value = Value{.bytes = stored_}};
     if (operation.kind != kProgramOperation) {
       stored_ = operation.value;
+      clock_.pause(pause_in_write_);
+      clock_.advance(work_in_write_);
       return {.number = 1};
     }
     const std::string before = stored_;
@@ -88,6 +90,8 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
   RespRun::Shared shared_{session_, RespMemory(budget_)};
   RespDispatcher dispatcher_{session_};
   std::string stored_ = "old";
+  Duration pause_in_write_{};
+  Duration work_in_write_{};
   int updates_ = 0;
 };
 
@@ -238,6 +242,25 @@ TEST_F(ScriptPortTest, ATransactionWritesNothingIfItsScriptMayNotBeCompiledNow) 
   EXPECT_EQ(call({"EXEC"}),
             "-OVERLOADED scripts have used up their share of this node's time: try again\r\n");
   EXPECT_EQ(stored_, "old");
+}
+
+TEST_F(ScriptPortTest, APauseFailsNeitherTheRunningScriptNorTheNextOnes) {
+  pause_in_write_ = std::chrono::seconds(3);
+  call({"MULTI"});
+  eval(kSet);
+  eval(kSet);
+  eval(kLong);
+
+  EXPECT_EQ(call({"EXEC"}), "*3\r\n+OK\r\n+OK\r\n:1\r\n");
+}
+
+TEST_F(ScriptPortTest, TheWorkBetweenPausesAddsUpToTheLimit) {
+  pause_in_write_ = std::chrono::seconds(3);
+  work_in_write_ = std::chrono::milliseconds(100);
+
+  EXPECT_EQ(eval("for i = 1, 2 do redis.call('set', KEYS[1], i) end return 1"), ":1\r\n");
+  EXPECT_EQ(eval("for i = 1, 3 do redis.call('set', KEYS[1], i) end return 1"),
+            "-ERR the script exceeded its limit of 250 ms of time\r\n");
 }
 
 }  // namespace
