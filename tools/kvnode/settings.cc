@@ -195,7 +195,7 @@ const std::vector<Setting>& all_settings() {
           "In a consistent bucket, both are atomic and need no setting.",
           [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
       switch_setting("resp-strict-select",
-                     "Refuse a SELECT of a bucket's name that ioredis would forget when it reconnects\n"
+                     "Refuse a SELECT that ioredis would forget at a reconnect\n"
                      "Without this setting, the node only logs a warning. The client name bucket=NAME "
                      "selects a bucket safely.",
                      [](Settings& settings) -> bool& { return settings.options.resp_strict_select; }),
