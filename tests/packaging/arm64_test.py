@@ -3,6 +3,7 @@
 The emulator keeps the host's strong memory ordering, so these tests can't find a missing barrier.
 Set RINGKV_DIST to test the files of `tools/release --arm64` in that folder, and the unit tests that are already built.
 """
+import itertools
 import json
 import os
 import pathlib
@@ -20,6 +21,9 @@ from processes import BIN, DONE, LONG, ROOT, WAIT_S, Cluster, Node, dump, load, 
 
 PROGRAMS = ("kvnode", "kvctl", "kvbench")
 UNIT_TESTS = ("base_test", "wire_test", "storage_test")
+# qemu-user 7.2 keeps about 240 KiB of every thread that has ended, and each opening of RocksDB starts many threads.
+# The unit tests therefore run in several processes, and without the repeats of --long.
+SHARDS = 40
 # This processor has only ARMv8.0.
 EMULATOR = ("qemu-aarch64", "-cpu", "cortex-a53")
 # Bytes above 127 would show a dependence on the sign of char.
@@ -64,10 +68,13 @@ class Arm64(unittest.TestCase):
         return answer.stdout.decode()
 
     def test_the_unit_tests_of_the_codecs_and_the_storage_pass(self):
-        for name in UNIT_TESTS:
-            with self.subTest(name):
+        environment = {name: value for name, value in os.environ.items() if name != "RINGKV_LONG"}
+        for name, shard in itertools.product(UNIT_TESTS, range(SHARDS)):
+            with self.subTest(name, shard=shard):
+                environment |= {"GTEST_TOTAL_SHARDS": str(SHARDS), "GTEST_SHARD_INDEX": str(shard)}
                 done = subprocess.run([*EMULATOR, "-L", ROOT / "build/sysroot-arm64", ROOT / "build/arm64/bin" / name,
-                                       "--gtest_brief=1"], capture_output=True, errors="replace", timeout=30 * WAIT_S)
+                                       "--gtest_brief=1"], capture_output=True, errors="replace", timeout=30 * WAIT_S,
+                                      env=environment)
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_programs_and_their_allocator_are_built_for_pages_of_64_kib(self):
