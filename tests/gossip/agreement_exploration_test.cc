@@ -3,17 +3,13 @@
 // epoch, and many epochs in a row.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-
 #include "tests/gossip/agreement_world.h"
+#include "tests/long_run.h"
 
 namespace ringkv {
 namespace {
 
-uint64_t seeds() {
-  const char* wanted = std::getenv("RINGKV_LONG");
-  return wanted != nullptr && *wanted != '\0' ? 200'000 : 20'000;
-}
+uint64_t seeds() { return is_long_run() ? 200'000 : 20'000; }
 
 TEST(AgreementExploration, NeverTwoRingsOfOneEpochAndAMajorityAlwaysGetsOn) {
   AgreementCoverage coverage;

@@ -2,7 +2,6 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <cstdlib>
 #include <future>
 #include <memory>
 #include <set>
@@ -15,6 +14,7 @@
 #include "ringkv/client.h"
 #include "ringkv/db.h"
 #include "ringkv/wait.h"
+#include "tests/long_run.h"
 #include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {
@@ -25,8 +25,6 @@ class RealPeers : public testing::Test {
   using Values = std::vector<std::string>;
 
   static constexpr std::chrono::seconds kSlowMachine{60};
-
-  static bool is_long_run() { return std::getenv("RINGKV_LONG") != nullptr; }
 
   // The first peer founds the cluster, and the others join it.
   Db& add_peer(uint32_t replicas) {

@@ -1,7 +1,6 @@
 // Empty nodes that may found a cluster, and must never found a second one (node/membership/founder.h).
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <memory>
 #include <set>
 #include <sstream>
@@ -9,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "tests/long_run.h"
 #include "tests/simulation/support/small_ring.h"
 
 namespace ringkv::simulation {
@@ -311,8 +311,7 @@ void check_founding_story(uint64_t seed, const SimulatedSecret& secret, uint64_t
 }
 
 void check_founding_stories(const SimulatedSecret& secret) {
-  const char* is_long = std::getenv("RINGKV_LONG");
-  const uint64_t seeds = is_long != nullptr && *is_long != '\0' ? 2000 : 60;
+  const uint64_t seeds = is_long_run() ? 2000 : 60;
   uint64_t stories_with_puts = 0;
   for (uint64_t seed = 1; seed <= seeds && !testing::Test::HasFailure(); ++seed)
     check_founding_story(seed, secret, stories_with_puts);

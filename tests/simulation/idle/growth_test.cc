@@ -8,6 +8,7 @@
 #include <sstream>
 #include <vector>
 
+#include "tests/long_run.h"
 #include "tests/simulation/idle/idle_ring.h"
 
 namespace ringkv::simulation {
@@ -16,7 +17,7 @@ namespace {
 // RINGKV_MEMBERS may list other sizes, such as "25 100 200".
 std::vector<uint32_t> cluster_sizes() {
   const char* const given = std::getenv("RINGKV_MEMBERS");
-  const char* const usual = std::getenv("RINGKV_LONG") != nullptr ? "25 100" : "25";
+  const char* const usual = is_long_run() ? "25 100" : "25";
   std::istringstream words(given != nullptr ? given : usual);
   std::vector<uint32_t> sizes;
   for (uint32_t members = 0; words >> members;) sizes.push_back(members);

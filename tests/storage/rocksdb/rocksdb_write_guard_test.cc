@@ -15,6 +15,7 @@
 
 #include "storage/rocksdb/rocksdb_tuning.h"
 #include "storage/rocksdb/rocksdb_versions.h"
+#include "tests/long_run.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -106,7 +107,7 @@ class RocksdbWriteGuard : public testing::Test {
 
 TEST_F(RocksdbWriteGuard, ADiskThatFillsUpAtAnyWriteIsNamedAndLosesNothing) {
   int failures = 0;
-  const int step = std::getenv("RINGKV_LONG") != nullptr ? 1 : 5;
+  const int step = is_long_run() ? 1 : 5;
   for (int appends = 0;; appends += step) {
     SCOPED_TRACE(cat("full after ", appends, " appends"));
     fs::remove_all(path_);
