@@ -134,7 +134,7 @@ Result<Operation> update_operation_from(const nlohmann::json& object, size_t ind
   }
   for (const std::string& field : kKnown) {
     const bool applies = field == "op" || std::count(op->fields.begin(), op->fields.end(), field) > 0;
-    if (!applies && fields.find(field) != nullptr) fields.refuse(field, cat("doesn't apply to ", name));
+    if (!applies) fields.refuse_any({field}, name);
   }
   Operation operation = op->read(fields);
   read_flags(fields, operation);
