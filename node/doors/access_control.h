@@ -1,5 +1,5 @@
-// Decides for every request, whichever port it came through, whether its caller may make it, and whether it
-// goes into the audit log. It outlives the node's boots.
+// Decides whether the caller of a request may make it, and whether the request goes into the audit log. The
+// requests of all ports pass through this class. It outlives the node's boots.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -23,7 +23,7 @@ namespace ringkv {
 class AccessControl {
  public:
   struct Settings {
-    std::string node;  // its name
+    std::string node;  // the node's name
     bool has_keyring = false;
     std::function<bool()> is_serving;
     std::function<WallMicros()> cluster_time;
@@ -37,14 +37,14 @@ class AccessControl {
   const Gatekeeper& gatekeeper() const { return gatekeeper_; }
   void on_ring(const RingDescription& ring) { gatekeeper_.on_ring(ring); }
 
-  // FORBIDDEN unless the caller's login still holds and it has the role that the request needs. A refusal is
-  // audited. A put that is admitted gets the id of the caller's token.
+  // Returns FORBIDDEN unless the caller's login is still valid and the caller has the role that the request
+  // needs. A refusal is audited. An admitted put gets the id of the caller's token.
   Status admit(const Caller& caller, ClientRequest& request);
 
   // If an admitted request belongs in the audit log, returns the function that writes its entry once its
   // reply is known. Otherwise returns an empty function.
   AuditOutcome begin_audit(const Caller& caller, const ClientRequest& request);
-  // Does nothing while the mode is off.
+  // Does nothing while the TLS mode is off.
   void audit(AuditEvent event);
 
   void fill_open_use(MemberTls& report) const { open_use_.fill(report, clock_.now()); }

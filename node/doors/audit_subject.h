@@ -1,4 +1,5 @@
-// Describes a request for the audit log. It never includes a value or a secret. Pure.
+// Describes a request for the audit log. The description never includes a value or a secret. These functions
+// are pure.
 #pragma once
 
 #include <string>

@@ -2,8 +2,8 @@
 //
 //   {"time", "node", "who", "from", "door", "action", "target", "outcome", "detail"?, "count"?}
 //
-// A host's first refusal is written at once. Its further refusals share one line a second, which shows the
-// latest of them and has their number in `count`.
+// The first refusal of a host is written at once. Further refusals of that host are combined into one line
+// per second. That line shows the latest refusal, and has the number of refusals in `count`.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -26,7 +26,7 @@ class Auditor {
  public:
   using WriteLine = std::function<void(std::string json_line)>;
 
-  // The refusals of any further hosts are counted together.
+  // The number of hosts whose refusals are counted separately. All further hosts share one count.
   static constexpr size_t kHostsMax = 256;
   static constexpr size_t kFieldBytesMax = 4096;
 

@@ -46,7 +46,7 @@ class BucketCounts {
   }
   void count(size_t slot, Figure figure) { ++slots_[slot].counts[figure]; }
 
-  // The rates are those of the last whole interval.
+  // Returns the rates of the last complete interval.
   const Rates& rates(size_t slot) const { return slots_[slot].rates; }
   void add_to(Metrics& metrics) const;
 

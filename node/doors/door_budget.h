@@ -17,35 +17,37 @@ namespace ringkv {
 
 class DoorBudget {
  public:
-  // Requests and answers up to this size are always taken.
+  // Requests and answers up to this size are always accepted.
   static constexpr size_t kSmallBytesMax = size_t{16} << 10;
-  // Leaves room for the largest answer, and for the answers to requests that were taken before it.
+  // The limit for one connection. It fits the largest answer plus the answers to the requests that were
+  // accepted before it.
   static constexpr size_t kUnreadBytesMax = size_t{128} << 20;
   static constexpr size_t kAllUnreadBytesMax = size_t{256} << 20;
   static constexpr size_t kAllUploadBytesMax = size_t{256} << 20;
-  // The transport gives a closed connection only a few seconds, which more output than this may exceed.
+  // The transport sends the output of a closed connection for only a few seconds. More output than this might
+  // not be sent in time.
   static constexpr size_t kClosingBytesMax = size_t{64} << 10;
 
   DoorBudget(const Transport& transport, Log& log) : transport_(transport), log_(log) {}
 
-  // `client` names the other end in the log. `end` is called if it reads too slowly, and must close the
-  // connection and remove() it.
+  // `client` is the client's name in the log. `end` is called if the client reads too slowly. It must close
+  // the connection and call remove().
   void add(ConnectionId connection, std::string client, std::function<void()> end);
   void remove(ConnectionId connection);
 
-  // Ask before writing an answer that the client could ask for again. If there is no room, the next tick ends
-  // the connection with the most unread bytes.
+  // Call this before writing an answer that the client could request again. If it returns false, the next
+  // tick closes the connection with the most unread bytes.
   bool has_room_for_answer(size_t bytes);
   // The error that replaces an answer for which there is no room.
   Status no_room_for_answer() const;
   // Call after writing an answer. It may end the connection.
   void on_answered(ConnectionId connection);
-  // Names the client in the log, and ends its connection.
+  // Logs a warning that names the client, and closes its connection.
   void end_slow_reader(ConnectionId connection);
   size_t unsent_bytes() const { return unsent_bytes_; }
 
-  // Counts bytes of an unfinished request that have arrived. A length that was only announced takes no room.
-  // If this returns false, the door must refuse the request and release its bytes, so that the others can
+  // Counts bytes of an unfinished request that have arrived. A length that was only announced is not counted.
+  // If this returns false, the port must refuse the request and release its bytes, so that other uploads can
   // finish.
   bool reserve_upload(size_t bytes);
   void release_upload(size_t bytes) { upload_bytes_ -= bytes; }

@@ -1,4 +1,4 @@
-// Turns the frequent ticks of the event loop into one check after each pause.
+// Reduces the frequent ticks of the event loop to at most one tick per interval (`pause`).
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,8 @@ namespace ringkv {
 
 struct DoorTick {
   Time now;
-  // How long the node itself has stood still before this tick, or zero. That time is not a client's fault.
+  // How long the node itself was stalled before this tick, or zero. This time must not count against a
+  // client's timeouts.
   Duration stalled = {};
 
   bool was_stalled() const { return stalled > Duration(); }
@@ -31,7 +32,7 @@ class DoorTicker {
   }
 
  private:
-  // A tick that comes later than this shows a stall.
+  // If a tick is overdue by more than this, the node counts as having been stalled.
   static constexpr Duration kLateMax = std::chrono::seconds(2);
 
   Duration pause_;

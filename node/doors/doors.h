@@ -1,4 +1,4 @@
-// All ways by which answers leave a node: the handlers of its request ports, and the callbacks of calls.
+// Routes each answer of a node to the port that received the request, or to the callback of a local call.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -27,11 +27,11 @@ class Doors {
   Doors(const Transport& transport, Log& log, RequestCounts& counts, const Gatekeeper& gatekeeper)
       : counts_(counts), gatekeeper_(gatekeeper), budget_(transport, log), calls_(counts) {}
 
-  // The door must stay valid as long as this object is used.
+  // `door` must stay valid as long as this object is used.
   void add(ListenerId listener, RequestDoor& door);
   DoorBudget& budget() { return budget_; }
 
-  // Keeps the callback of a request to the given boot, and returns the address under which it is answered.
+  // Stores the callback of a request to the given boot. Returns the Requester to pass to answer().
   Requester add_call(const ClientRequest& request, Boot boot, Time now, LocalCalls::Done done,
                      const RequestTicket& ticket = {}, ListenerId counted_door = kNoListener);
 
@@ -40,10 +40,10 @@ class Doors {
   // Ends connections that are stuck or whose login has ended, and calls that are overdue. Call it on every
   // tick of the loop.
   void on_tick(Time now);
-  // For a node that can't answer its requests any more. Ends the waiting calls, and the connections that
-  // might wait for a numbered request.
+  // Call this when the node can no longer answer its pending requests. It ends the waiting calls, and closes
+  // the connections that might wait for a numbered request.
   void abandon_requests(std::string_view why);
-  // The same, and then ends all other connections.
+  // Calls abandon_requests(), and then closes all other connections.
   void close_all(std::string_view why);
   void announce_stop(const Status& why);
 

@@ -1,5 +1,5 @@
-// Decides who a client is, from what its connection has proved, the token that it sent, and the ring. Every
-// port that serves clients asks this one class.
+// Authenticates clients. It uses the identity that the connection has proved, the token that the client sent,
+// and the ring. All ports that serve clients use this class.
 //
 // It keeps its own copy of the members, keys and tokens, so its rules also hold while the store is closed.
 //
@@ -35,33 +35,35 @@ class Gatekeeper {
  public:
   struct Parts {
     std::function<WallMicros()> wall_now = {};  // the cluster's time, by which tokens expire
-    bool has_keyring = false;                   // Such a node admits nobody until it knows its ring.
+    bool has_keyring = false;                   // If true, the node admits nobody until it knows its ring.
     // While the node does not serve, its ring may lack the latest tokens.
     std::function<bool()> is_serving = [] { return true; };
     Audit audit = [](const AuditEvent&) {};  // gets every refusal
   };
 
   explicit Gatekeeper(Parts parts) : parts_(std::move(parts)) {}
-  // A gatekeeper whose mode is always off.
+  // Returns a gatekeeper whose TLS mode is always off.
   static const Gatekeeper& without_logins();
 
   void on_ring(const RingDescription& ring);
-  // It is off until the first ring is known.
+  // The mode is off until the first ring is known.
   TlsMode mode() const { return ring_.security.mode; }
 
-  // An empty `token` means that none was sent. A refusal is FORBIDDEN, or UNAVAILABLE if this node can't
-  // tell yet.
+  // An empty `token` means that none was sent. Returns FORBIDDEN for a refused login, or UNAVAILABLE if this
+  // node can't check the login yet.
   Result<Caller> log_in(const Remote& remote, ListenerId door, std::string_view token) const;
-  // For what is open to everybody, such as health probes. The caller needs no token, and gets no role.
+  // Admits a caller to endpoints that are open to everybody, such as health probes. The caller needs no
+  // token, and gets no role.
   Result<Caller> admit_guest(const Remote& remote, ListenerId door) const;
 
-  // FORBIDDEN if the caller's login has ended: its token was revoked or has expired, or the cluster now
-  // requires one. It is cheap enough for every request.
+  // Returns FORBIDDEN if the caller's login has ended: its token was revoked or has expired, or the cluster
+  // now requires one. This check is cheap enough for every request.
   Status check(const Caller& caller) const;
-  // The same, and a caller that has logged in with a member's key must still have that key.
+  // Like the check above. It also fails if the caller logged in with a key that no longer belongs to a
+  // member.
   Status check(const Caller& caller, const VerifiedIdentity& proved) const;
 
-  // Counts and audits a refusal. The two functions that admit a caller have already done that for theirs.
+  // Counts and audits a refusal. log_in() and admit_guest() report their own refusals.
   void report_refusal(const Caller& caller, std::string_view action, std::string_view target,
                       const Status& why) const;
 
@@ -79,10 +81,10 @@ class Gatekeeper {
   bool knows_ring_ = false;
   RingDescription ring_;                                  // only its members and its security
   std::unordered_map<uint64_t, size_t> token_positions_;  // by id
-  std::deque<NodeKey> former_keys_;  // those that have left the ring while this process ran
+  std::deque<NodeKey> former_keys_;  // keys that have left the ring while this process ran
 };
 
-// "client", "http" or "resp". It is empty for a call from within the process.
+// Returns "client", "http" or "resp". The name is empty for a call from within the process.
 std::string_view door_name(ListenerId door);
 
 }  // namespace ringkv

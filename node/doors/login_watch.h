@@ -1,5 +1,5 @@
-// Notices that the login of one connection has ended, audits that once, and decides when the connection must
-// close. A login that has ended stays so.
+// Detects that the login of one connection has ended, audits that once, and decides when the connection must
+// close. An ended login stays ended until reset().
 #pragma once
 
 #include "base/environment/transport.h"
@@ -30,7 +30,7 @@ class LoginWatch {
     return !why_ended_.ok() && (!has_requests || now >= close_by_);
   }
 
-  // The connection has logged in again.
+  // Call this when the connection has logged in again.
   void reset() { why_ended_ = {}; }
 
  private:

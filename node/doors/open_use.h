@@ -17,7 +17,7 @@ namespace ringkv {
 
 class OpenUse {
  public:
-  // Counts a request without a token. Every plain request is one of those.
+  // Counts a request without a token. An unencrypted request never has a token.
   void count(bool encrypted, bool uses_keys, Time now) {
     const int64_t number = interval_of(now);
     Interval& interval = intervals_[static_cast<size_t>(number) % kIntervals];

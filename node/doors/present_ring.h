@@ -13,7 +13,8 @@ using PresentRing = std::function<const RingDescription*()>;
 
 inline const RingDescription* no_present_ring() { return nullptr; }
 
-// False for a bucket that this node doesn't know, because another member may have just created it.
+// Returns true if the bucket is known and is not consistent. An unknown bucket gives false, because another
+// member may have just created it.
 inline bool is_known_to_refuse_conditions(const PresentRing& present_ring, std::string_view name) {
   const RingDescription* ring = present_ring();
   const BucketDescription* bucket = ring == nullptr ? nullptr : ring->find_bucket(name);

@@ -1,7 +1,7 @@
-// Decides whether a client that ties up memory is too slow. Within each window it must send or read
-// kWindowBytesMin, and a new window begins as soon as it has.
+// Decides whether a client that ties up memory is too slow. The client must send or read kWindowBytesMin
+// bytes within each time window. A new window begins as soon as it has done so.
 //
-// Reading counts, because the node stops taking bytes from a client that has many unread answers.
+// Reading counts as progress, because the node stops reading from a client that has many unread answers.
 #pragma once
 
 #include <algorithm>
@@ -26,8 +26,8 @@ class ProgressWatch {
 
   void on_received(size_t bytes) { window_bytes_ += bytes; }
   void on_written(size_t bytes) { unsent_bytes_ += bytes; }
-  // Takes the connection's present unsent bytes. Returns true if the client has read some since the last
-  // call.
+  // `unsent_bytes` is the connection's current unsent output. Returns true if the client has read some output
+  // since the last call.
   bool count_read(size_t unsent_bytes) {
     const size_t read = unsent_bytes_ - std::min(unsent_bytes_, unsent_bytes);
     window_bytes_ += read;
@@ -45,7 +45,7 @@ class ProgressWatch {
  private:
   Time window_began_at_;
   size_t window_bytes_ = 0;
-  size_t unsent_bytes_ = 0;  // at the last count, and what was written since
+  size_t unsent_bytes_ = 0;  // the last count plus the bytes written since
 };
 
 }  // namespace ringkv

@@ -23,29 +23,30 @@ struct HistorySample;
 
 class RequestCounts {
  public:
-  // It gets each answer to a request that went through admission, and returns how long the request waited
-  // there.
+  // This callback gets each answer to a request that went through admission control. It returns how long the
+  // request waited for admission.
   using OnAnswered = std::function<Duration(const RequestTicket&, const ClientReply&)>;
 
   explicit RequestCounts(const Clock& clock, OnAnswered on_answered = nullptr)
       : clock_(clock), on_answered_(std::move(on_answered)) {}
 
-  // Call when a request arrives. The ticket of any other kind of request counts nothing.
+  // Call when a request arrives. For a kind of request that is not counted, the ticket counts nothing.
   RequestTicket ticket_for(const ClientRequest& request) const;
-  // Call once, when the request is answered. `door` is the one that the request came through.
+  // Call once, when the request is answered. `door` is the port that the request came through.
   void count(const RequestTicket& ticket, ListenerId door, const Status& outcome);
-  // Does the same, and returns how long the request waited for admission. Other requests may start meanwhile.
+  // Like count(), but also returns how long the request waited for admission. Other requests may start during
+  // this call.
   Duration count_answer(const RequestTicket& ticket, ListenerId door, const ClientReply& reply) {
     count(ticket, door, reply.status);
     return ticket.admission == 0 ? Duration() : on_answered_(ticket, reply);
   }
-  // These were answered on the threads of the embedding program, and are not counted by bucket.
+  // Counts gets that were answered on the threads of the embedding program. They are not counted by bucket.
   void count_local_gets(uint64_t gets);
 
   BucketCounts& by_bucket() { return by_bucket_; }
   const BucketCounts& by_bucket() const { return by_bucket_; }
 
-  // All requests so far. Its durations have every bucket.
+  // Returns the totals of all requests so far. `durations` has an element for every histogram bucket.
   HistorySample totals() const;
   // Adds the metrics under the names that /metrics gives them.
   void add_to(Metrics& metrics) const;
@@ -61,7 +62,7 @@ class RequestCounts {
   const Clock& clock_;
   const OnAnswered on_answered_;
   std::array<std::array<uint64_t, kOutcomes>, kDoors * kOps>
-      requests_{};  // by door and operation, then by outcome
+      requests_{};  // by port and operation, then by outcome
   std::array<uint64_t, kCodes> errors_{};
   std::array<DurationHistogram, kOps> durations_{};
   BucketCounts by_bucket_;

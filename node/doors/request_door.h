@@ -1,4 +1,4 @@
-// What every port for clients implements, and what it gets from its node.
+// The interface that every port for clients implements, and the parts of the node that a port may use.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -34,11 +34,12 @@ class RequestDoor : public ListenerHandler {
   // Gets the answer to a request of RequestService::submit_numbered(). Does nothing if the connection is
   // gone.
   virtual void answer(const Requester& requester, const ClientReply& reply) = 0;
-  // The numbered requests that are under way may never be answered. Their clients must not go on waiting.
+  // Called when the pending numbered requests may never be answered. The port must not leave their clients
+  // waiting.
   virtual void abandon_requests() { close_all(); }
   // Asks the clients to send no further request, if the protocol can say that.
   virtual void announce_stop(const Status& /*why*/) {}
-  // Ends all connections once their output has left.
+  // Closes all connections once their output has been sent.
   virtual void close_all() = 0;
 
   // Ends the connections that are too slow. It is called once after each tick_pause().

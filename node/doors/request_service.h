@@ -1,4 +1,4 @@
-// The one entry for requests, whatever protocol they came by. Node implements it.
+// The single entry point for the requests of all protocols. Node implements it.
 //
 // All calls happen on the loop thread. The answer may come from within the call.
 #pragma once
@@ -12,8 +12,8 @@
 
 namespace ringkv {
 
-// An HTTP client names this boot in an operation id if it can't tell which node it will reach. No node draws
-// it.
+// An HTTP client names this boot in an operation id if it can't tell which node it will reach. No node ever
+// has this boot.
 inline constexpr Boot kAnyBoot{~uint64_t{0}};
 
 class RequestService {
@@ -25,8 +25,8 @@ class RequestService {
   // Calls `done` exactly once, at the latest shortly after the request's wait and timeout.
   virtual void submit(const Caller& caller, ClientRequest request, Done done) = 0;
 
-  // The same without a closure for each request. The answer goes to RequestDoor::answer() of the door that
-  // `requester` names. If no answer comes, the node closes that door's connections.
+  // Like submit(), but needs no closure for each request. The answer goes to RequestDoor::answer() of the
+  // port that `requester` names. If no answer comes, the node closes that port's connections.
   virtual void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) = 0;
 
   // Answers the watches and waiting scans that name this connection in their `wait_name` with the error
@@ -34,8 +34,8 @@ class RequestService {
   virtual void end_waits_of(uint64_t /*connection*/, const Status& /*why*/) {}
 
   // The requests of the Redis port wait for admission without a limit, and their timeouts begin afterwards.
-  // These two tell whether one of this connection waits, and whether so many wait that the port should add no
-  // more.
+  // holds_back() returns true if a request of this connection is waiting. is_crowded() returns true if so
+  // many requests are waiting that the port should submit no more.
   virtual bool holds_back(uint64_t /*connection*/) const { return false; }
   virtual bool is_crowded() const { return false; }
 

@@ -1,5 +1,5 @@
-// The routes for administration that take a small JSON object. Only .cc files include this, because it is
-// slow to compile.
+// A helper for the administration routes that take a small JSON object. Only .cc files include this header,
+// because it is slow to compile.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,8 @@
 
 namespace ringkv {
 
-// A route for administrators, whose body may have `fields`. `handle` must check the status of its JsonFields.
+// Returns a route for administrators, whose JSON body may have `fields`. `handle` must check the status of
+// its JsonFields.
 inline HttpRoute admin_route(std::string_view method, std::string_view path, std::vector<std::string> fields,
                              std::function<void(const HttpCallPtr&, JsonFields&)> handle) {
   return {.method = method,

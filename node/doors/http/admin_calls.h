@@ -1,4 +1,5 @@
-// What the routes for administration share: a request to this node whose error is the response.
+// Helpers for the administration routes. Each submits a request to this node, and turns a failure into the
+// HTTP response.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// Runs the operations of one batch. Those of one key run in order, and those of different keys together.
+// Runs the operations of one batch. Operations on the same key run in order. Operations on different keys run
+// concurrently.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +17,7 @@
 
 namespace ringkv {
 
-inline constexpr size_t kBatchAnswerBytesMax = size_t{32} << 20;  // of the gets together
+inline constexpr size_t kBatchAnswerBytesMax = size_t{32} << 20;  // for all gets of a batch
 
 class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
  public:
@@ -53,7 +54,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
   std::deque<size_t> ready_;
   size_t under_way_ = 0;
   size_t answer_bytes_ = 0;
-  size_t reserved_bytes_ = 0;  // in the budget, for the results that wait for the others
+  size_t reserved_bytes_ = 0;  // reserved in the budget for finished results until the response is sent
   bool running_ = false;       // A result can come from within start().
 };
 

@@ -25,19 +25,19 @@ namespace ringkv {
 struct HttpCall {
   static constexpr std::chrono::milliseconds kTimeoutMax = std::chrono::hours(24);
 
-  // The parameter `timeout`.
+  // Returns the parameter `timeout`, capped at kTimeoutMax.
   Duration timeout(std::chrono::milliseconds otherwise = kRequestTimeoutDefault) {
     return std::min(parameters.duration("timeout").value_or(otherwise), kTimeoutMax);
   }
 
-  // Asks this node on behalf of the caller. `done` is called exactly once, perhaps from within this call.
-  // The timeout of a write counts from the arrival of the HTTP request.
+  // Submits a request to this node on behalf of the caller. `done` is called exactly once, perhaps from
+  // within this call. The timeout of a write counts from the arrival of the HTTP request.
   void submit(ClientRequest asked, RequestService::Done done) const {
     if (std::holds_alternative<ClientPut>(asked.body)) asked.arrived_at = arrived_at;
     service->submit(caller, std::move(asked), std::move(done));
   }
 
-  // The parameter `wait`. The node checks its limit.
+  // Returns the parameter `wait`. The node checks its limit.
   uint64_t wait_ms(std::chrono::milliseconds otherwise) {
     return static_cast<uint64_t>(parameters.duration_or_zero("wait").value_or(otherwise).count());
   }
@@ -50,7 +50,8 @@ struct HttpCall {
     submit(std::move(asked), std::move(done));
   }
 
-  // One of these two must be called exactly once. They do nothing if the client has gone.
+  // The handler must call either respond() or fail(), exactly once. Both do nothing if the client has
+  // disconnected.
   void respond(const HttpResponse& response) const { on_response(response); }
   void fail(const Status& status) const { respond(error_response(status)); }
 

@@ -1,7 +1,7 @@
 // One connection to the HTTP port. It reads a request, hands it to its route, writes the response, and only
 // then reads the next one. Pipelined requests therefore run in order.
 //
-// All calls happen on the loop thread. Whoever calls a method must hold a shared_ptr meanwhile.
+// All calls happen on the loop thread. The caller must hold a shared_ptr to the connection during each call.
 #pragma once
 
 #include <chrono>
@@ -30,14 +30,15 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   static constexpr std::chrono::seconds kHeaderWithin{10};
   static constexpr std::chrono::seconds kIdleMax{60};
 
-  // What all connections of a door share.
+  // The state that all connections of the port share.
   struct Shared {
     DoorSurroundings node;
     BrowserGuard guard;
     HttpRoutes routes;
     std::function<void(ConnectionId)> on_ended;
-    uint64_t refused_requests = 0;  // that ended their connection
-    // A wait holds its connection. Only so many may wait, so that other clients can still connect.
+    uint64_t refused_requests = 0;  // refusals that closed their connection
+    // A waiting request occupies its connection. The number of waits is limited, so that other clients can
+    // still connect.
     size_t waits_max = 0;
     size_t waits = 0;
   };
@@ -50,7 +51,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
 
   // Closes the connection. The transport still sends its output for a few seconds.
   void end();
-  // For a connection that the transport has closed.
+  // Call this instead of end() if the transport has already closed the connection.
   void release();
 
  private:
@@ -81,21 +82,22 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   Shared& shared_;
   const ConnectionId id_;
   const Remote remote_;
-  std::optional<Caller> caller_;  // of the latest request that was admitted
+  std::optional<Caller> caller_;  // the caller of the latest admitted request
   LoginWatch login_;
   HttpRequestParser parser_;
   State state_ = State::kIdle;
   Time deadline_;
   HttpFraming framing_;
-  bool is_read_ = false;                           // the present request is a GET or a HEAD
-  bool is_waiting_ = false;                        // the present request waits for a change
-  std::variant<HttpMatch, HttpResponse> verdict_;  // on the present request's header
-  size_t reserved_bytes_ = 0;                      // in the budget
+  bool is_read_ = false;                           // the current request is a GET or a HEAD
+  bool is_waiting_ = false;                        // the current request waits for a change
+  std::variant<HttpMatch, HttpResponse> verdict_;  // the route or the refusal for the current request
+  size_t reserved_bytes_ = 0;                      // reserved in the DoorBudget
   size_t answered_body_bytes_ = 0;
-  size_t held_bytes_ = 0;     // of pipelined requests that wait in the transport
-  size_t served_bytes_ = 0;   // at the start of the transport's input, which has not been told of them yet
-  bool drops_input_ = false;  // There was no room for it, so this connection ends after its present response.
-  size_t counted_body_bytes_ = 0;  // of the present request, in `progress_`
+  size_t held_bytes_ = 0;    // pipelined requests that wait in the transport
+  size_t served_bytes_ = 0;  // input that was processed but not yet reported to the transport
+  // Input was dropped because it did not fit in the budget. The connection closes after the current response.
+  bool drops_input_ = false;
+  size_t counted_body_bytes_ = 0;  // body bytes of the current request that `progress_` has counted
   ProgressWatch progress_;
 };
 

@@ -21,21 +21,22 @@ namespace ringkv {
 
 class HttpDoor final : public RequestDoor {
  public:
-  // `hosts` are the names that it answers to; see BrowserGuard.
+  // `hosts` are the host names that the port accepts; see BrowserGuard.
   HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts,
            PresentRing ring = &no_present_ring);
 
-  // The node adds the routes that look into it.
+  // The node uses this to add the routes that need its internal state.
   HttpRoutes& routes() { return shared_.routes; }
 
-  // This port submits its requests with callbacks, and the node calls each of those. Its connections
-  // therefore stay open when the store fails, so that probes still get answers.
+  // These two do nothing, because this port submits its requests with callbacks, and the node calls every
+  // callback. The connections therefore stay open when the store fails, so that probes still get answers.
   void answer(const Requester&, const ClientReply&) override {}
   void abandon_requests() override {}
   void close_all() override;
 
   void on_tick(const DoorTick& tick) override;
-  // A client that reads a large response until the connection ends has to wait for the next tick.
+  // The interval is short, because a connection that ends with a large response is closed only on a tick. A
+  // client that reads until the connection closes has to wait for that tick.
   Duration tick_pause() const override { return std::chrono::milliseconds(250); }
   void check_logins(Time now) override;
 

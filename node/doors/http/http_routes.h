@@ -1,4 +1,4 @@
-// The table of routes. It decides from the header alone whether a request may go on.
+// The table of routes. It decides from the header alone whether a request may proceed.
 #pragma once
 
 #include <cstddef>
@@ -24,13 +24,14 @@ struct HttpRoute {
   std::string_view method;  // A route for GET serves HEAD too.
   std::string_view path;    // It may end in a {placeholder}, which matches all the rest.
   Role role = Role::kAdmin;
-  std::vector<std::string> parameters = {};  // all that it takes
+  std::vector<std::string> parameters = {};  // all query parameters that the route accepts
   Body body = Body::kNone;
   size_t body_bytes_max = size_t{1} << 20;
   std::function<void(const HttpCallPtr&)> handle;
-  // A route without a role is open to all, unless it sets this. It then needs a token as other routes do.
+  // A route with Role::kNone is open to everybody, unless this flag is set. With the flag, the route needs a
+  // token as other routes do, but no particular role.
   bool takes_any_token = false;
-  bool is_probe = false;  // It is served even when the node has reached its limit of connections.
+  bool is_probe = false;  // A probe is served even when the node has reached its connection limit.
 };
 
 struct HttpMatch {
@@ -56,11 +57,11 @@ class HttpRoutes {
   std::deque<HttpRoute> routes_;
 };
 
-// The parts of the request's target in front of and behind the question mark.
+// These return the parts of the request's target before and after the question mark.
 std::string_view request_path(const HttpRequest& request);
 std::string_view request_query(const HttpRequest& request);
 
-// TOO_LARGE or INVALID_ARGUMENT if the route doesn't take a body of that size.
+// Returns TOO_LARGE or INVALID_ARGUMENT if the route doesn't accept a body of that size.
 Status check_body_bytes(const HttpRoute& route, uint64_t bytes);
 
 }  // namespace ringkv

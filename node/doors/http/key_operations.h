@@ -1,4 +1,4 @@
-// Gets and writes of keys with their HTTP responses. All routes that read or write keys share them.
+// Reads and writes keys, and builds the HTTP responses. All routes that read or write keys use this code.
 //
 // HTTP has no session: a write without a context reads first, so it follows every acknowledged write.
 #pragma once
@@ -23,17 +23,18 @@
 
 namespace ringkv {
 
-// The key in the path, or in the parameter key_b64 if the path has none.
+// Returns the key in the path, or the parameter key_b64 if the path has no key.
 Result<std::string> key_of_call(HttpCall& call);
 
-// A context in kvctl's spelling, or "none", which replaces nothing.
+// Parses a context in the format that kvctl uses. The text "none" gives a context that replaces no version.
 Result<std::string> context_from_text(std::string_view text);
 
-// Reads the headers that a put, a delete and an update share. A Ringkv-Operation-Id gives `put` its id, and
-// makes it a repetition unless it begins with "new". If-Match or If-None-Match gives it a condition.
+// Reads the headers that a put, a delete and an update share. Ringkv-Operation-Id sets the operation id of
+// `put`, and marks `put` as a retry unless the id begins with "new". If-Match or If-None-Match sets its
+// condition.
 Status read_shared_write_headers(const HttpRequest& request, ClientPut& put);
 
-// Refuses the headers of a write that promise what ringkv can't do.
+// Refuses a write whose headers ask for something that ringkv doesn't support.
 Status check_unsupported_headers(const HttpRequest& request);
 
 // Reads the parameters that all writes of a call share: bucket, w, durability, primary and scope.
@@ -43,7 +44,8 @@ ClientGet read_settings_of(Parameters& parameters);
 // Reads the parameter scope. An HTTP client is always in the site of the node that it asks.
 AskedScope asked_scope_of(Parameters& parameters);
 
-// For the requests about keys, a bucket that doesn't exist is a 400, so that 404 always means "no such key".
+// Builds the error response for a request about keys. A missing bucket gives 400, so that 404 always means
+// "no such key".
 HttpResponse key_error_response(const Status& status);
 
 // Adds the header Server-Timing. It has the stage `queue`, and each other stage that took any time.
@@ -56,18 +58,18 @@ class KeyOperations {
  public:
   enum class Format : uint8_t { kRaw, kJson };
   using Respond = std::function<void(HttpResponse)>;
-  // May refuse a result before the time is spent to encode it.
+  // This callback may refuse a result before time is spent on encoding it.
   using Admit = std::function<Status(const GetResult&)>;
 
   KeyOperations(Random& random, PresentRing ring) : operation_ids_(random), ring_(std::move(ring)) {}
 
-  // `preconditions` count only in a consistent bucket. `value_bytes` cuts the values of Format::kJson.
+  // `preconditions` apply only in a consistent bucket. `value_bytes` truncates the values of Format::kJson.
   static void get(const HttpCall& call, ClientGet get, Duration timeout, Format format,
                   Preconditions preconditions, Respond respond, Admit admit = {},
                   std::optional<size_t> value_bytes = {});
   // Gives the write an operation id, unless it has one.
   void write(const HttpCall& call, ClientPut put, Duration timeout, Respond respond);
-  // The same for an update. `put` holds its key and its settings.
+  // Like write(), for an update. `put` holds the update's key and settings.
   void update(const HttpCall& call, ClientPut put, const Update& update, Duration timeout, Respond respond);
   // Makes an atomic write, and answers the call. `bucket` is for the entries that name none.
   void atomic(const HttpCallPtr& call, std::vector<AtomicEntry> entries, std::string_view bucket,

@@ -25,8 +25,8 @@ namespace ringkv {
 // How long a report waits for a member.
 inline constexpr Duration kMemberPatience = std::chrono::seconds(1);
 
-// The caller of the requests that gather a report for others. Such a report must not depend on the rights of
-// whoever asked first, and must never hold a key or a value.
+// Returns the Caller for the requests that gather a shared report. Such a report must not depend on the
+// rights of the client that asked first. It must never hold a key or a value.
 inline Caller report_gatherer() { return {.principal = {"this node", Role::kMonitor}}; }
 
 // Makes the request for the member of that name.
@@ -54,7 +54,8 @@ std::vector<std::string> member_names(const RingInfo& ring);
 // Adds the field `unreachable` to a JSON object.
 std::string with_unreachable(std::string_view document, const std::vector<Unanswered>& unanswered);
 
-// Sends `document` with the members that gave no answer. As for kvctl, it is an error only if none answered.
+// Returns a response with `document` and the names of the members that gave no answer. As in kvctl, the
+// result is an error only if no member answered.
 template <class Report>
 HttpResponse response_of_members(const Asked<Report>& asked, std::string_view document) {
   if (!asked.answers.empty() || asked.unanswered.empty())
@@ -63,24 +64,26 @@ HttpResponse response_of_members(const Asked<Report>& asked, std::string_view do
   return error_response(Status(first.why.code(), reason_of(first)));
 }
 
-// The response of one route. It is gathered at most once a second, however many callers ask for it, and less
-// often in a large cluster. A change of this node's ring discards it, so a caller never sees an older ring
-// than the node has.
+// Caches the response of one route. The response is gathered at most once a second, however many callers ask
+// for it, and less often in a large cluster. A change of this node's ring discards the response, so a caller
+// never sees an older ring than the node has.
 //
-// It must outlive the calls that it is given.
+// This object must outlive the calls that are passed to serve().
 class SharedResponse {
  public:
   using Respond = std::function<void(const HttpResponse&)>;
-  // Asks `members`, which are all members of the ring, through `call`, whose caller is report_gatherer(). It
-  // must call `respond` exactly once, and must not respond to `call` itself.
+  // This function queries `members`, which are all members of the ring. It submits its requests through
+  // `call`, whose caller is report_gatherer(). It must call `respond` exactly once, and must not respond to
+  // `call` itself.
   using Gather =
       std::function<void(const HttpCallPtr& call, const std::vector<std::string>& members, Respond respond)>;
 
   SharedResponse(const Clock& clock, Gather gather) : clock_(clock), gather_(std::move(gather)) {}
 
-  // Responds from the last gathering if that is fresh or still under way, and else from a new one.
+  // Responds with the cached response if that is fresh or is still being gathered. Otherwise gathers a new
+  // one.
   void serve(const HttpCallPtr& call);
-  // The next call begins a new gathering.
+  // Discards the cached response, so that the next call gathers a new one.
   void forget() { last_.reset(); }
 
  private:

@@ -1,5 +1,4 @@
-// GET /openapi.json, which serves the file openapi.json of this folder. Whoever adds a route describes it
-// there.
+// GET /openapi.json, which serves the file openapi.json of this folder. Describe each new route in that file.
 #pragma once
 
 #include "node/doors/http/http_routes.h"

@@ -1,4 +1,4 @@
-// The query of a URL.
+// Parses the query string of a URL.
 #pragma once
 
 #include <cstdint>
@@ -25,15 +25,15 @@ class Parameters {
 
   std::optional<std::string> text(std::string_view name) const;
   std::optional<std::string> base64(std::string_view name);
-  // The parameter NAME, or its twin NAME_b64.
+  // Returns the parameter NAME, or the decoded value of its base64 form NAME_b64.
   std::optional<std::string> bytes(const std::string& name);
   std::optional<uint64_t> number(std::string_view name, uint64_t least, uint64_t most);
-  // Longer than zero, and written as for kvctl.
+  // The duration must be greater than zero. It has the same syntax as in kvctl.
   std::optional<std::chrono::milliseconds> duration(std::string_view name);
   std::optional<std::chrono::milliseconds> duration_or_zero(std::string_view name);
   // "true", "1" and an empty value are true. "false" and "0" are false, and so is an absent parameter.
   bool flag(std::string_view name);
-  // The position of the value in `words`.
+  // Returns the position of the parameter's value in `words`.
   std::optional<size_t> choice(std::string_view name, const std::vector<std::string>& words);
 
   const Status& status() const { return status_; }

@@ -24,7 +24,7 @@ class Preconditions {
   // Returns the revision that a write requires, or nothing if it is unconditional. A write can compare only
   // one revision, so every other form is INVALID_ARGUMENT.
   Result<std::optional<uint64_t>> revision_for_write() const;
-  // For a get of a key that exists. Returns CONDITION_FAILED if If-Match is false.
+  // Evaluates the headers for a get of a key that exists. Returns CONDITION_FAILED if If-Match is false.
   Result<ReadVerdict> judge_read(uint64_t revision) const;
 
  private:

@@ -1,4 +1,5 @@
-// The reports that cost the node or the other members some work. All who watch them share that work.
+// The reports that are expensive for this node or the other members. All clients share one cached copy of
+// each report.
 #pragma once
 
 #include "base/time.h"
@@ -10,7 +11,8 @@ namespace ringkv {
 struct SharedReports {
   explicit SharedReports(const Clock& clock);
 
-  // For the changes that leave the ring as it is. A new ring discards the reports by itself.
+  // Discards the cached reports other than those of the ring. Call this after a change that doesn't alter the
+  // ring. A new ring discards all reports automatically.
   void forget();
 
   SharedResponse status;

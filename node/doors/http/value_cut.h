@@ -1,4 +1,5 @@
-// Cuts a key's values to the size that the parameter value_bytes asks for, and describes what was cut.
+// Truncates a key's values to the size that the parameter value_bytes asks for, and describes what was
+// truncated.
 #pragma once
 
 #include <cstddef>
@@ -13,11 +14,11 @@
 namespace ringkv {
 
 struct ValueCut {
-  std::vector<size_t> sizes;  // of the whole values
-  size_t entry_count = 0;     // of the whole hash or set
+  std::vector<size_t> sizes;  // the values' sizes before truncation
+  size_t entry_count = 0;     // the entries of the hash or set before truncation
   bool is_truncated = false;
 
-  // Adds its fields to the open object.
+  // Adds these fields to the JSON object that is open in `out`.
   void write_to(JsonWriter& out) const;
 };
 

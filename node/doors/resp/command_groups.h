@@ -16,7 +16,7 @@
 
 namespace ringkv {
 
-// The version of Redis whose commands these are.
+// The Redis version whose commands this port implements.
 inline constexpr std::string_view kRespRedisVersion = "7.0.0";
 inline constexpr int64_t kRespDatabases = 16;
 inline constexpr RespRefusal kRespOnlyAtomic{
@@ -54,7 +54,7 @@ inline Result<int64_t> resp_integer_argument(std::string_view argument) {
   return *number;
 }
 
-// Reads the key of a program. A value of another type is the fault kWrongType.
+// Reads the key that a program runs on. A value of another type gives the fault kWrongType.
 inline OperationResult resp_read_as(ValueType type, ProgramKey& key) {
   OperationResult result = key.apply(Operation::read());
   if (result.value && result.value->type != type) return {OperationFault::kWrongType};

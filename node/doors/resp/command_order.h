@@ -1,7 +1,7 @@
 // Decides when each command of one connection to the Redis port may start.
 //
-// Commands that share a key run in the order of their arrival, and the others run at once. A command without
-// a key waits for all before it, and no command may enter until it has left.
+// Commands that share a key run in the order of their arrival. Other commands run concurrently. A command
+// without a key waits for all earlier commands, and no command may enter() until it has finished.
 #pragma once
 
 #include <cstddef>
@@ -25,16 +25,16 @@ class CommandOrder {
   static constexpr size_t kKeysMax = 128;
 
   bool has_room() const { return !keyless_ && keys_ < kKeysMax; }
-  // There must be room, and the number must be new.
+  // has_room() must be true, and `number` must be new.
   void enter(Number number, Keys keys);
-  // Returns a command that may start now, once for each command.
+  // Returns a command that may start now. Each command is returned only once.
   std::optional<Number> take_startable();
   // The command must have been started.
   void leave(Number number);
 
  private:
   struct Entry {
-    Keys keys;  // each once
+    Keys keys;  // without duplicates
     size_t keys_named = 0;
     size_t waits_for = 0;
   };

@@ -1,4 +1,4 @@
-// The one table of the Redis port's commands. It dispatches them, and COMMAND reports from it.
+// The table of all commands of the Redis port. Both the dispatcher and COMMAND use it.
 #pragma once
 
 #include <string_view>
@@ -9,7 +9,7 @@
 
 namespace ringkv {
 
-// All rows, including subcommands and refused commands.
+// Returns all rows, including subcommands and refused commands.
 const RespCommands& resp_command_table();
 
 // Ignores case. Returns nullptr if there is no such row.

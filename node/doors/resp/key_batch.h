@@ -2,10 +2,12 @@
 //
 // The operations on a key form one update, so they are atomic. If they only read, one get serves them all.
 //
-// After WATCH, the update has the watched revision as its condition. A batch that only reads gets the
-// revision after its read. Revisions never repeat, so if that is the watched one, the read has seen it too.
+// After WATCH, the update has the watched revision as its condition. A batch that only reads fetches the
+// key's revision after the read. Revisions never repeat, so if the key still has the watched revision, the
+// read has seen that revision too.
 //
-// As an AtomicBatch, it makes an entry of each of those updates and gets, and sends nothing itself.
+// When it is used as an AtomicBatch, this class turns each update and get into an entry, and sends nothing
+// itself.
 #pragma once
 
 #include <cstddef>
@@ -32,12 +34,12 @@ namespace ringkv {
 class KeyBatch final : public RespJob, public AtomicBatch {
  public:
   KeyBatch() = default;
-  // The batch is a whole transaction, whose commands name no key but the watched one. It writes the reply of
-  // EXEC, which is null if the key has changed.
+  // Creates a batch for an entire transaction whose commands name only the watched key. The batch writes the
+  // reply of EXEC, which is null if the key has changed.
   explicit KeyBatch(RespWatchedKey watched) : watched_(std::move(watched)) {}
 
-  // The command's action must be RespOnKeys, RespAtOwner, RespScript or RespLocal. A local one runs after all
-  // requests have ended, and so does a script that can't write.
+  // The command's action must be RespOnKeys, RespAtOwner, RespScript or RespLocal. A local command runs after
+  // all requests have ended, and so does a script that can't write.
   void add(RespCall call) override { commands_.push_back({.call = std::move(call)}); }
 
   Status start(RespRun& run) override;
@@ -49,7 +51,7 @@ class KeyBatch final : public RespJob, public AtomicBatch {
 
  private:
   struct Key {
-    std::string_view name;  // among the arguments of a command
+    std::string_view name;  // points into the arguments of a command
     std::vector<Operation> operations = {};
     bool writes = false;
     bool needs_value = false;
@@ -61,7 +63,7 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   };
   struct Command {
     RespCall call;
-    std::string early_reply = {};  // If it has one, it has no operation.
+    std::string early_reply = {};  // A command with an early reply has no operation.
     bool is_program = false;
     std::vector<Place> places = {};
   };
@@ -80,9 +82,9 @@ class KeyBatch final : public RespJob, public AtomicBatch {
 
   std::vector<Command> commands_;
   std::vector<Key> keys_;
-  std::map<std::string_view, size_t> key_numbers_;  // of all keys but the first
+  std::map<std::string_view, size_t> key_numbers_;  // the index in keys_ of every key but the first
   size_t submitted_ = 0;
-  size_t script_bytes_ = 0;  // of the scripts that came from the cache
+  size_t script_bytes_ = 0;  // the size of the scripts that came from the cache
   int64_t arrived_at_ms_ = 0;
   std::optional<RespWatchedKey> watched_;
   bool must_get_revision_ = false;

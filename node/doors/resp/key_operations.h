@@ -1,5 +1,6 @@
-// The two halves of a command whose action is RespOnKeys. KeyBatch sends the operations to the node between
-// them, and a script applies them to its key.
+// A command whose action is RespOnKeys runs in two steps: it produces operations, and then writes its reply
+// from their results. Between the steps, KeyBatch sends the operations to the node, or a script applies them
+// to its key.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +15,14 @@
 namespace ringkv {
 
 struct RespKeyOperation {
-  std::string_view key;  // among the arguments of the call
+  std::string_view key;  // points into the arguments of the call
   Operation operation;
 };
 
-// Returns one operation for each key. It fails if the command has a mistake at any of its keys.
+// Returns one operation for each key. It fails if the command's arguments are invalid for any of its keys.
 Result<std::vector<RespKeyOperation>> resp_operations_of(RespCall& call, int64_t now_ms);
 
-// The answer's results may have faults. The first one then becomes the reply.
+// Writes the command's reply. If any of the answer's results has a fault, the first fault becomes the reply.
 void resp_write_answer(const RespCommand& command, const RespAnswer& answer, RespWriter& out);
 
 // Returns the operations that make a key hold exactly this value.

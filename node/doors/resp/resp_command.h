@@ -19,7 +19,8 @@
 
 namespace ringkv {
 
-// A command at one of its keys. Arguments other than keys may be moved away if the reply doesn't need them.
+// The input from which a command builds the operation for one of its keys. Arguments other than keys may be
+// moved from if the reply doesn't need them.
 struct RespQuestion {
   RespArguments& arguments;
   size_t key_place = 1;
@@ -30,28 +31,29 @@ struct RespQuestion {
 struct RespAnswer {
   const RespArguments& arguments;
   std::span<const OperationResult* const> results;  // one for each key
-  int64_t arrived_at_ms = 0;                        // as in its question
+  int64_t arrived_at_ms = 0;                        // the same as in RespQuestion
   uint64_t now_ms = 0;                              // the cluster's time
 
-  // These two are about the first key.
+  // number() and value() return the result for the first key.
   int64_t number() const { return results[0]->number; }
   const Value* value() const { return results[0]->value ? &*results[0]->value : nullptr; }
 };
 
 // The command is one operation on each of its keys.
 struct RespOnKeys {
-  // What a command that only reads needs of its key. For a named type, any other is WRONGTYPE.
+  // What a read-only command needs from its key. With kString, kHash or kSet, a value of another type gives
+  // WRONGTYPE.
   enum class Reads : uint8_t { kAnyValue, kExistence, kString, kHash, kSet };
 
   Result<Operation> (*operation)(const RespQuestion&) = nullptr;
   void (*reply)(const RespAnswer&, RespWriter&) = nullptr;
   Reads reads = Reads::kAnyValue;
 };
-// The command reads its key and then writes it, so the node that applies the update runs it as a program. It
-// writes one reply. If that is an error, it must not have changed the key.
+// The command reads its key and then writes it, so the node that applies the update runs it as a program. The
+// function writes one reply. If the reply is an error, the function must not have changed the key.
 using RespAtOwner = void (*)(const RespArguments&, ProgramKey&, RespWriter&);
-// What the command does to one key depends on another. It gets a key for each of its key arguments, and is
-// otherwise like RespAtOwner.
+// The command's effect on one key depends on another key. The function gets a ProgramKey for each key
+// argument, and is otherwise like RespAtOwner.
 using RespAcrossKeys = void (*)(const RespArguments&, std::span<ProgramKey* const>, RespWriter&);
 // The command runs a script, and names its own keys.
 struct RespScript {
@@ -92,24 +94,24 @@ enum RespFlag : uint16_t {
   kRespNoFlags = 0,
   kRespReads = 1,
   kRespWrites = 2,
-  kRespBeforeLogin = 4,  // It needs no login, and is never queued in a transaction.
+  kRespBeforeLogin = 4,  // The command needs no login, and is never queued in a transaction.
   kRespHasSubcommands = 8,
-  kRespSelects = 32,           // However it fails, its connection is left without a bucket.
-  kRespChangesWatch = 64,      // It needs a consistent bucket, and holds back all later commands.
-  kRespNeedsConsistent = 128,  // for RespAtOwner: It is refused in all other buckets.
-  kRespRunsFirst = 256,        // for RespLocal: It doesn't wait for the requests of its transaction.
-  kRespSubscribes = 512,       // It has several replies, so it is refused in a transaction.
+  kRespSelects = 32,           // Any failure of the command leaves its connection without a bucket.
+  kRespChangesWatch = 64,      // The command needs a consistent bucket, and delays all later commands.
+  kRespNeedsConsistent = 128,  // This RespAtOwner command is refused outside consistent buckets.
+  kRespRunsFirst = 256,        // This RespLocal command doesn't wait for its transaction's requests.
+  kRespSubscribes = 512,       // The command has several replies, so it is refused in a transaction.
 };
 
 struct RespCommand {
   std::string_view name;  // in lower case; "client|id" for a subcommand
-  int arity = 0;          // It counts the name. A negative one is a minimum.
+  int arity = 0;          // The count includes the name. A negative arity is a minimum.
   RespKeyPlaces keys;
   unsigned flags = kRespNoFlags;
   std::variant<RespOnKeys, RespAtOwner, RespScript, RespLocal, RespMakeJob, RespControl, RespRefusal> action;
   std::string_view summary = {};
-  RespAcrossKeys across_keys = nullptr;  // In an atomic write, it replaces the action.
-  std::string_view group = {};           // The table fills it in.
+  RespAcrossKeys across_keys = nullptr;  // An atomic write runs this instead of `action`.
+  std::string_view group = {};           // resp_command_table() fills this in.
 
   bool is_refused() const { return std::holds_alternative<RespRefusal>(action) && across_keys == nullptr; }
   bool takes(const RespArguments& arguments) const {

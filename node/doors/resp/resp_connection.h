@@ -1,7 +1,7 @@
 // One connection to the Redis port. It reads commands, runs them as CommandOrder allows, and writes their
 // replies in the order of the commands.
 //
-// All calls happen on the loop thread. Whoever calls a method must hold a shared_ptr meanwhile.
+// All calls happen on the loop thread. The caller must hold a shared_ptr to the connection during each call.
 #pragma once
 
 #include <chrono>
@@ -32,7 +32,8 @@ class RespConnection {
  public:
   // If the cluster requires a token, a client must send it within this time.
   static constexpr std::chrono::seconds kLoginWithin{10};
-  // A client that holds up its own commands by not reading gets this longer window from the ProgressWatch.
+  // The ProgressWatch uses this longer window for a client whose commands are blocked because it doesn't read
+  // its replies.
   static constexpr std::chrono::seconds kReadingWindow{60};
 
   // `on_ended` is called once, when the connection needs no more calls.
@@ -40,10 +41,12 @@ class RespConnection {
 
   size_t on_bytes(std::string_view available);
   void on_reply(uint64_t request, const ClientReply& reply);
-  // Ends overdue commands, and a connection that is too slow. A stall of the node isn't the client's fault.
+  // Ends overdue commands, and closes the connection if the client is too slow. A stall of the node does not
+  // count against the client.
   void check_time(const DoorTick& tick);
   void check_login(Time now);
-  // Tells a subscriber if its master has changed. A client that doesn't read is told at a later call.
+  // Notifies a Sentinel subscriber if its master has changed. If the connection is backlogged, a later call
+  // sends the notification.
   void announce_master(const std::vector<std::string>& candidates);
 
   // The transport has closed the connection. The writes that were accepted still run, as in Redis.
@@ -55,7 +58,7 @@ class RespConnection {
  private:
   enum class State : uint8_t {
     kOpen,
-    kClosing,  // It takes no more commands, and closes when their replies have been sent.
+    kClosing,  // The connection accepts no more commands, and closes once all replies are sent.
     kHungUp,
     kEnded,
   };
@@ -85,14 +88,14 @@ class RespConnection {
   CommandOrder order_;
   RespRun::Shared shared_;
   std::deque<RespRun> runs_;  // in the order of their commands
-  uint64_t first_run_ = 0;    // the number of the first of them
-  uint64_t writes_end_ = 0;   // No run from this number on writes.
+  uint64_t first_run_ = 0;    // the number of runs_.front()
+  uint64_t writes_end_ = 0;   // Runs with this number or a higher one don't write.
   bool is_advancing_ = false;
   bool has_paused_reading_ = false;
 
-  size_t waiting_bytes_ = 0;  // of commands that wait in the transport
-  size_t served_bytes_ = 0;   // at the start of the transport's input, which has not been told of them yet
-  size_t input_bytes_ = 0;    // as counted in the memory: all input that isn't part of a run
+  size_t waiting_bytes_ = 0;  // commands that wait in the transport
+  size_t served_bytes_ = 0;   // input that was processed but not yet reported to the transport
+  size_t input_bytes_ = 0;    // all input that isn't part of a run, as counted in RespMemory
 
   Time log_in_by_;
   LoginWatch login_;

@@ -1,5 +1,5 @@
-// Decides what becomes of each command that arrives on a connection to the Redis port. It checks the name,
-// the number of arguments and the login, and keeps the open transaction.
+// Decides how to handle each command that arrives on a connection to the Redis port. It checks the name, the
+// number of arguments and the login, and keeps the open transaction.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,7 @@ namespace ringkv {
 struct RespTask {
   enum class Then : uint8_t { kGoOn, kClose, kLoggedOut, kIsBrowser };
 
-  std::unique_ptr<RespJob> job = {};  // nullptr: `reply` is all there is to do
+  std::unique_ptr<RespJob> job = {};  // If this is nullptr, the task only sends `reply`.
   CommandOrder::Keys keys = {};
   size_t argument_bytes = 0;
   bool may_write = false;

@@ -1,4 +1,4 @@
-// The Redis port (docs/redis.md): its connections, and the way back from the node's answers to them.
+// The Redis port (docs/redis.md). It owns the connections, and routes the node's answers to them.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -30,7 +30,7 @@ class RespDoor final : public RequestDoor {
 
   void answer(const Requester& requester, const ClientReply& reply) override;
   void on_tick(const DoorTick& tick) override;
-  // Also ends the connections whose login has not come.
+  // Also closes the connections that have not logged in within the time limit.
   void check_logins(Time now) override;
   void close_all() override;
 
@@ -45,7 +45,7 @@ class RespDoor final : public RequestDoor {
   std::vector<std::shared_ptr<RespConnection>> all_connections() const;
 
   RespPort port_;
-  // A connection may end during a call of it, so each call holds a pointer.
+  // A connection may end during one of its own methods, so each caller holds a shared_ptr.
   std::map<ConnectionId, std::shared_ptr<RespConnection>> connections_;
 };
 

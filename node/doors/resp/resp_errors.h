@@ -12,7 +12,7 @@ namespace ringkv {
 
 inline constexpr std::string_view kRespAtomicLimits = "up to 100 keys and 16 MiB in a consistent bucket";
 
-// The error code that belongs to the status, and then its message.
+// Returns the Redis error code for the status, followed by the status's message.
 std::string resp_error(const Status& status);
 // `command` is the name of the command whose operation has the fault.
 std::string resp_error(OperationFault fault, std::string_view command);
@@ -26,7 +26,7 @@ Status resp_unknown_subcommand(const RespArguments& arguments);
 Status resp_unsupported(std::string_view command, std::string_view reason);
 Status resp_needs_consistent_bucket(std::string_view command);
 
-// An argument as Redis shows it in an error: at most 128 bytes, and nothing from a zero byte on.
+// Returns an argument as Redis shows it in an error: at most 128 bytes, and cut off at the first zero byte.
 std::string_view resp_shown(std::string_view argument);
 std::string resp_upper_case(std::string_view text);
 

@@ -1,4 +1,4 @@
-// Counts the memory of one connection to the Redis port, and keeps its share of the DoorBudget in step.
+// Counts the memory of one connection to the Redis port, and reserves that memory in the DoorBudget.
 #pragma once
 
 #include <cstddef>

@@ -10,8 +10,8 @@ namespace ringkv {
 // `bound` must not be 0.
 uint64_t resp_random_below(uint64_t bound);
 
-// While this object lives, its thread's numbers follow from the node's source, so a simulation can be
-// repeated. A command that needs no number takes none from that source.
+// While this object exists, the random numbers of its thread are derived from `source`, so that a simulation
+// can be repeated. A command that needs no random number draws nothing from `source`.
 class RespRandomScope {
  public:
   explicit RespRandomScope(Random& source);

@@ -28,8 +28,9 @@ inline constexpr size_t kRespRequestsAtOnceMax = 128;
 
 class RespRun;
 
-// A job has ended when a call leaves no request unanswered. It must have written its reply by then. If a call
-// returns an error, that replaces the reply, and the job gets no more replies.
+// A job has ended when one of its methods returns with no request unanswered. The job must have written its
+// reply by then. If a method returns an error, the error replaces the reply, and on_reply() is not called
+// again.
 class RespJob {
  public:
   virtual ~RespJob() = default;
@@ -48,7 +49,7 @@ struct RespRequest {
 
 class RespRun {
  public:
-  // What the runs of a connection share.
+  // The state that the runs of a connection share.
   struct Shared {
     RespSession& session;
     RespMemory memory;
@@ -67,18 +68,20 @@ class RespRun {
   static uint64_t number_of_run(uint64_t request) { return request >> kRunShift; }
   // The timeouts of the command's writes count from its arrival.
   void set_arrival(Time arrived_at, Time now);
-  // From now on the command waits for the node itself, and that time is not counted.
+  // Called once the connection has accepted the command. Any later delay is caused by the node itself, and
+  // does not count toward the timeouts of the command's writes.
   void on_accepted() { arrived_at_.reset(); }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
-  // One of its requests may wait for admission until that time.
+  // Extends the deadline so that the timeout counts from `from`. A request of this run may wait for admission
+  // until then.
   void restart_timeout(Time from);
   // Ends the run if the node has failed to answer a request by its deadline.
   void give_up_if_overdue(Time now);
   bool is_done() const { return job_ == nullptr; }
   bool may_have_written() const { return may_have_written_; }
   std::string_view reply() const { return reply_; }
-  // Replaces the reply.
+  // Replaces the reply with an error.
   void fail(const Status& why);
 
   // ---- For the job. A tag is less than 2^20, and comes back with the reply to its request.
@@ -91,7 +94,7 @@ class RespRun {
               const std::vector<Operation>& operations, bool keep_going,
               std::optional<uint64_t> if_revision = std::nullopt);
   size_t unanswered() const { return unanswered_; }
-  // Counts bytes that the job keeps for its reply, and fails if they are too many.
+  // Counts bytes that the job keeps for its reply. Fails if the reply limit or the memory budget is exceeded.
   Status hold(size_t bytes);
   Status check_reply_bytes() const;
 
@@ -108,7 +111,7 @@ class RespRun {
   Status failure_;
   size_t unanswered_ = 0;
   size_t unanswered_writes_ = 0;
-  Time deadline_;  // the latest of its requests
+  Time deadline_;  // the latest deadline of the run's requests
   std::optional<Time> arrived_at_;
   Duration socket_wait_{};
   bool may_have_written_ = false;

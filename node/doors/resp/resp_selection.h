@@ -25,14 +25,16 @@ class RespSelection {
 
   void select(std::string bucket);
   void on_select_failed();
-  // The name bucket=NAME selects that bucket, even while it is missing. An invalid NAME leaves no bucket.
+  // The client name bucket=NAME selects that bucket, even if it doesn't exist. An invalid NAME leaves the
+  // connection without a bucket.
   void on_client_name(std::string_view name);
   // Returns the bucket that a new connection with the same client name and token would use.
   const std::string& bucket_after_reconnect() const { return named_bucket_ ? *named_bucket_ : token_bucket_; }
 
   // Until its first SELECT, a connection uses the only bucket of its token, or else the default bucket.
   void on_login(const Principal& principal);
-  // If tokens are optional, the client can go on without one, but it may count on that token's bucket.
+  // Leaves the connection without a bucket, unless it has selected one. If tokens are optional, the client
+  // can continue after a failed login, but it may expect to be in the token's bucket.
   void on_first_login_failed();
 
  private:

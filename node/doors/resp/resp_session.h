@@ -19,7 +19,7 @@
 
 namespace ringkv {
 
-// What all connections of the port share.
+// The state that all connections of the port share.
 struct RespPort {
   const DoorSurroundings node;
   const RespSettings settings;
@@ -42,7 +42,7 @@ struct RespSession {
   RespPort& port;
   const ConnectionId id;
   const Remote remote;
-  std::optional<Caller> caller = {};  // nothing: it has not logged in yet
+  std::optional<Caller> caller = {};  // empty until the client has logged in
   RespVersion version = RespVersion::k2;
   RespSelection selection = {};
   std::string client_name = {};

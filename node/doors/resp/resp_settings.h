@@ -20,10 +20,11 @@ struct RespSettings {
   bool cross_key = false;  // as Options::resp_cross_key
   // Returns an empty text while /readyz gives 200.
   std::function<std::string()> why_not_ready = [] { return std::string(); };
-  RespPrograms* programs = nullptr;  // It outlives the port, and is needed for scripts.
-  SlowLog* slow_log = nullptr;       // It outlives the port too.
+  RespPrograms* programs = nullptr;  // Scripts need this object. It outlives the port.
+  SlowLog* slow_log = nullptr;       // The log outlives the port.
   bool strict_select = false;        // as Options::resp_strict_select
-  std::function<std::string()> own_address = [] { return std::string(); };  // as advertised
+  // Returns the Redis address that this node advertises.
+  std::function<std::string()> own_address = [] { return std::string(); };
   // Returns the Redis addresses of the ready members of this site that can be reached. If there is none, it
   // returns this node's address.
   std::function<std::vector<std::string>()> sentinel_candidates = [] { return std::vector<std::string>(); };

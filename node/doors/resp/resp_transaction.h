@@ -23,7 +23,7 @@ class RespTransaction {
 
   // If this fails, the caller must abort the transaction.
   Status queue(RespCall call);
-  // EXEC will then fail. Later commands are still checked, but not kept.
+  // Makes EXEC fail. Later commands are still checked, but not kept.
   void abort();
   bool is_aborted() const { return is_aborted_; }
   // Whether a SELECT was queued, even if the transaction has been aborted since.
@@ -39,7 +39,7 @@ class RespTransaction {
   const RespSession& session_;
   std::vector<RespCall> calls_;
   AtomicScope scope_;
-  Status refusal_;  // It applies if the transaction does not become an atomic write.
+  Status refusal_;  // This error applies if the transaction does not become an atomic write.
   std::optional<std::string> key_;
   size_t arguments_ = 0;
   size_t argument_bytes_ = 0;
@@ -50,8 +50,8 @@ class RespTransaction {
 
 // Returns the job of a command that runs by itself. Every earlier SELECT must have ended.
 std::unique_ptr<RespJob> resp_job_of(RespCall call, const RespSelection& selection);
-// Returns a job that only answers with the error. If `fails_select`, it also takes the connection's bucket
-// away, which must wait until the earlier commands have used it.
+// Returns a job that only answers with the error. If `fails_select` is true, the job also leaves the
+// connection without a bucket. It must then run after the earlier commands, which still need the bucket.
 std::unique_ptr<RespJob> resp_error_job(std::string error, bool fails_select);
 
 // The memory that the arguments take.

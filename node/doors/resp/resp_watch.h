@@ -1,4 +1,5 @@
-// What WATCH has told a connection to the Redis port. It is the condition of the next EXEC.
+// The keys that a connection to the Redis port has watched. Their revisions are the condition of the next
+// EXEC.
 #pragma once
 
 #include <cstddef>
@@ -24,11 +25,11 @@ struct RespWatch {
   bool is_empty() const { return watched.empty() && !has_failed; }
 
   std::vector<RespWatchedKey> watched = {};
-  // A client that pipelines has sent EXEC before it sees the error of its WATCH. That EXEC must not run
-  // without the condition.
+  // True if a WATCH has failed. A client that pipelines has sent EXEC before it sees that error. Its EXEC
+  // must not run without the condition.
   bool has_failed = false;
-  // The hash of the keys of all failed WATCH commands, if they had the same ones. Watching them undoes the
-  // failure.
+  // The hash of the keys of the failed WATCH commands, if all of them named the same keys. A successful WATCH
+  // of these keys clears `has_failed`.
   std::optional<size_t> failed_keys = {};
 };
 

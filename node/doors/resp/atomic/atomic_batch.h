@@ -1,4 +1,5 @@
-// Commands of the Redis port, as the entries of atomic writes. The job of atomic_job.h sends the entries.
+// Translates commands of the Redis port into the entries of atomic writes. The job in atomic_job.h sends the
+// entries.
 #pragma once
 
 #include <cstdint>

@@ -16,8 +16,9 @@ struct AtomicCalls {
   std::vector<RespCall> calls = {};
   std::vector<RespWatchedKey> watched = {};
   bool is_transaction = false;
-  // The write may prove too large, or the cluster may be unable to record the feature. The calls then get the
-  // refusal. If there is none, they run key by key in the job that the function makes.
+  // These two fields apply if the write proves too large, or if the cluster can't enable atomic writes. If
+  // `refusal` is an error, the calls then fail with it. Otherwise they run key by key, in the job that
+  // `key_by_key` returns.
   Status refusal = {};
   std::function<std::unique_ptr<RespJob>(std::vector<RespCall>)> key_by_key = {};
 };

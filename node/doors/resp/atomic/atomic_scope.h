@@ -23,7 +23,7 @@ class AtomicScope {
   size_t held_bytes() const { return key_bytes_; }
 
  private:
-  std::set<std::pair<std::string, std::string>> keys_;  // each with its bucket
+  std::set<std::pair<std::string, std::string>> keys_;  // pairs of bucket and key
   size_t key_bytes_ = 0;
   size_t argument_bytes_ = 0;
   bool needs_copies_ = false;
@@ -32,7 +32,7 @@ class AtomicScope {
 
 // True if what the command does to one key can depend on another.
 bool resp_needs_copies(const RespCall& call);
-// This is for a command outside a transaction.
+// Returns true if a command outside a transaction must run as an atomic write.
 bool resp_is_atomic_write(const RespCall& call, const RespSession& session);
 // Fails if the port refuses the command when it is not part of an atomic write.
 Status resp_check_key_by_key(const RespCall& call, const RespSettings& settings);

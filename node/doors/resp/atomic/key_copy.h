@@ -1,5 +1,6 @@
-// A key of a consistent bucket in the port's memory. It records the operations that may have changed it. They
-// have the same effect on the real key if that still has the revision from which the copy was made.
+// An in-memory copy of a key of a consistent bucket. The copy records the operations that may have changed
+// it. These operations have the same effect on the real key, provided that the key still has the revision
+// that was copied.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,7 @@ class KeyCopy final : public ProgramKey {
 
   explicit KeyCopy(std::optional<Value> value) : saved_(std::move(value)) {}
 
-  // The copies take operations only during `use`.
+  // Opens the copies and calls `use`. The copies accept operations only during that call.
   static Status open(std::span<KeyCopy> copies, Times times, const std::function<Status()>& use);
 
   OperationResult apply(const Operation& operation) override;
@@ -36,7 +37,7 @@ class KeyCopy final : public ProgramKey {
   // Undoes the operations since save(). Returns false if the value is past the limits of its type.
   bool restore();
 
-  size_t change_bytes() const { return change_bytes_; }  // It includes the changes that were undone.
+  size_t change_bytes() const { return change_bytes_; }  // includes the changes that were undone
   std::vector<Operation> take_changes() { return std::move(changes_); }
 
  private:

@@ -1,4 +1,4 @@
-// Carries out the commands that a script calls, with the rows of the port's table, on the script's keys.
+// Runs the commands that a script calls on the script's keys. It uses the command table of the Redis port.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace ringkv {
 
-// Returns the text of the error for a command that writes. An empty function allows such commands.
+// Returns the error text with which a write command is refused. An empty function allows write commands.
 using RefuseWrite = std::function<std::string()>;
 
 struct NamedKeys {
@@ -58,9 +58,9 @@ class KeyCalls final : public ScriptCommands {
 
   const uint64_t now_ms_;
   const RefuseWrite& refuse_write_;
-  const size_t reply_bytes_max_;  // of one command
+  const size_t reply_bytes_max_;  // the limit for one command
   std::map<std::string_view, CountedKey> keys_;
-  uint64_t steps_ = 0;  // of the present call
+  uint64_t steps_ = 0;  // the steps of the current call
 };
 
 }  // namespace ringkv

@@ -1,7 +1,7 @@
 // The libraries `string` and `table` for untrusted scripts.
 //
-// Lua counts a call of a library function as one instruction, however long it runs. Here every function whose
-// work depends on its arguments takes steps for that work.
+// Lua counts a call of a library function as one instruction, however long it runs. In these versions, every
+// function whose work depends on its arguments charges that work to the script's step limit.
 #pragma once
 
 struct lua_State;

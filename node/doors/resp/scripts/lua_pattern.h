@@ -22,14 +22,15 @@ struct LuaMatch {
   enum class Outcome : uint8_t { kFound, kNotFound, kBadPattern, kOutOfSteps };
 
   Outcome outcome = Outcome::kNotFound;
-  const char* error = nullptr;  // for kBadPattern, in Lua's words
+  const char* error = nullptr;  // Lua's error message, for kBadPattern
   size_t begin = 0;
   size_t end = 0;
   size_t capture_count = 0;
   std::array<LuaCapture, kLuaCapturesMax> captures = {};
 };
 
-// Tries the pattern at exactly `position`. The caller handles a leading '^'. The work is taken from `steps`.
+// Tries the pattern at exactly `position`. The caller handles a leading '^'. The work is subtracted from
+// `steps`.
 LuaMatch match_lua_pattern_at(std::string_view subject, size_t position, std::string_view pattern,
                               uint64_t& steps);
 

@@ -9,7 +9,8 @@
 
 namespace ringkv {
 
-// The object must outlive the script. It holds everything that has a destructor during a command.
+// This object must outlive the script. During a command it owns all values that have a destructor, because a
+// Lua error would skip the destructors of local variables.
 class LuaRedis {
  public:
   explicit LuaRedis(ScriptCommands& commands) : commands_(commands) {}

@@ -11,7 +11,7 @@ namespace ringkv {
 
 inline constexpr int kLuaReplyDepthMax = 100;
 
-// A number with 17 significant digits, which is how Redis passes it on.
+// Formats a number with 17 significant digits, as Redis does when it passes on a Lua number.
 class LuaNumberText {
  public:
   explicit LuaNumberText(double number);

@@ -20,9 +20,10 @@ inline constexpr size_t kScriptBytesMax = size_t{64} << 10;
 struct ScriptLimits {
   // A step is one instruction of Lua, or about as much work inside a library function or a command.
   uint64_t steps = 1'000'000;
-  size_t memory_bytes = size_t{64} << 20;  // everything that it allocates, including what it frees again
+  size_t memory_bytes = size_t{64} << 20;  // all allocations, including those that are freed again
   size_t reply_bytes = size_t{8} << 20;
-  // This is CPU time. It catches single instructions that are slow, such as comparisons of very long strings.
+  // The limit on CPU time. It catches single instructions that are slow, such as comparisons of very long
+  // strings.
   Duration time = std::chrono::milliseconds(250);
 };
 
@@ -33,7 +34,7 @@ class ScriptCommands {
 
   struct Reply {
     std::string encoded;  // one reply in the given version, which may be an error
-    uint64_t steps = 0;   // for the work that the command has done
+    uint64_t steps = 0;   // the cost of the command's work
   };
   // `arguments` is not empty.
   virtual Reply call(RespArguments arguments, RespVersion version) = 0;
@@ -51,11 +52,11 @@ struct ScriptRun {
 struct ScriptEnd {
   // A script has failed if it raises an error or exceeds a limit. Returning an error reply is no failure.
   ProgramEnd end;
-  uint64_t steps = 0;  // that it has used
+  uint64_t steps = 0;  // the steps that the script has used
   bool has_exceeded_limit = false;
 };
 
-// In a build without Lua, the other two functions answer with an error that says so.
+// Returns false in a build without Lua. The two functions below then return an error that says so.
 bool has_lua();
 // Compiles the script without running it. Returns the text of an error reply, or an empty text.
 std::string lua_compile_error(std::string_view source, const Clock& clock);

@@ -1,8 +1,9 @@
 // The Lua state of one run of a script, and its limits.
 //
-// Lua's errors are longjmps, so no object with a destructor may be alive in a frame that one can cross.
-// An exceeded limit is not a Lua error. It jumps out of Lua altogether, so no pcall or error handler sees it.
-// The state is never used or closed after that; its memory belongs to this class.
+// Lua raises errors with longjmp, so a stack frame that an error can unwind must hold no object with a
+// destructor. An exceeded limit is not a Lua error. It jumps out of Lua altogether, so no pcall or error
+// handler sees it. The state is never used or closed after that. This class owns and frees the state's
+// memory.
 #pragma once
 
 #include <csetjmp>
@@ -38,7 +39,7 @@ class LuaState {
 
   const ScriptLimits& limits() const { return limits_; }
   uint64_t& steps_left() { return steps_left_; }
-  bool is_stopped() const { return is_stopped_; }  // by a limit
+  bool is_stopped() const { return is_stopped_; }  // true if a limit has stopped the script
 
   // These don't return if a limit is exceeded.
   void spend_steps(uint64_t steps);
@@ -58,7 +59,9 @@ class LuaState {
   const ScriptLimits limits_;
   const Clock& clock_;
   const Duration thread_time_max_;
-  Time next_time_check_;  // The CPU time is slow to read, and can't be used up before this moment.
+  // Reading the CPU time is slow, so it is not read before this moment. The time limit can't be reached
+  // earlier.
+  Time next_time_check_;
 
   lua_State* lua_ = nullptr;
   std::jmp_buf exit_ = {};
@@ -74,7 +77,8 @@ class LuaState {
   size_t unused_bytes_ = 0;
 };
 
-// A loop may count this down itself. It must call spend_lua_steps when nothing is left, and when it ends.
+// Returns the script's remaining steps, which a loop may decrement directly. Such a loop must call
+// spend_lua_steps() when the count reaches zero, and when the loop ends.
 uint64_t& lua_steps_left(lua_State* lua);
 // Ends the script if fewer than `steps` are left, or if its time or its C stack is used up.
 void spend_lua_steps(lua_State* lua, uint64_t steps);

@@ -1,5 +1,5 @@
-// A program (base/requests/key_program.h) is one Redis command, and the version of the protocol for its
-// reply. It travels between nodes of different releases, so the format only grows.
+// A program (base/requests/key_program.h) is one Redis command, and the protocol version for its reply.
+// Programs are sent between nodes of different releases, so the format may only be extended.
 //
 //   u8 version (2 or 3), varint count of arguments, and for each a varint length and its bytes
 #pragma once

@@ -1,5 +1,5 @@
-// Runs all scripts and other programs of one node, within one budget. A node without a Redis port has it too,
-// because other members forward their clients' commands.
+// Runs all scripts and other programs of one node, within one budget. A node without a Redis port also has
+// this object, because other members forward their clients' commands to it.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -21,7 +21,7 @@ namespace ringkv {
 struct NamedKeys;
 
 Status scripts_are_over_budget();
-// TOO_LARGE: more than kScriptBytesMax.
+// Returns TOO_LARGE if the source is longer than kScriptBytesMax.
 Status check_script_size(std::string_view source);
 
 class RespPrograms final : public ProgramRunner {

@@ -1,8 +1,9 @@
 // Shares the time of a node's loop between scripts and everything else.
 //
-// Long scripts spend a credit that grows by a third of the time that passes. While it is used up, each script
-// gets only a small allowance. A script that needs no more than that costs no credit, like any other command.
-// One update can hold thousands of such scripts, so the work within one turn of the loop has a limit too.
+// Long scripts spend a time credit, which is refilled at a third of the elapsed time. While the credit is
+// used up, each script gets only a small allowance. A script that stays within the allowance costs no credit,
+// like any other command. One update can hold thousands of such scripts, so the work within one turn of the
+// loop is limited too.
 #pragma once
 
 #include <chrono>
@@ -27,7 +28,7 @@ class ScriptBudget {
   void on_turn_end() { turn_ = {}; }
 
   bool has_credit(Time now);
-  // The limits of a script while there is no credit.
+  // Returns the limits that apply to a script while there is no credit.
   ScriptLimits allowance() const;
 
   // Counts the run or the compilation of a script.

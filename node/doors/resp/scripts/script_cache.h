@@ -1,4 +1,4 @@
-// The scripts that EVALSHA can name at one node's port. When it is full, the least recently used one goes.
+// The scripts that EVALSHA can name at one node's port. A full cache evicts the least recently used script.
 #pragma once
 
 #include <cstddef>
@@ -15,11 +15,11 @@ class ScriptCache {
   static constexpr size_t kBytesMax = size_t{16} << 20;
   static constexpr size_t kDigestBytes = 40;
 
-  // The SHA-1 of the source, in lower-case hexadecimal digits.
+  // Returns the SHA-1 of the source, in lower-case hexadecimal digits.
   static std::string digest_of(std::string_view source);
 
-  // The digest may be in either case. Finding a script counts as a use. The result is valid until the next
-  // change, and is nullptr for an unknown script.
+  // The digest may be in upper or lower case. Finding a script counts as a use. Returns nullptr for an
+  // unknown script. The result is valid until the cache next changes.
   const std::string* find(std::string_view digest);
   // The digest must come from digest_of(), and must not be in the cache.
   void add(std::string digest, std::string source);

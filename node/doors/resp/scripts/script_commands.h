@@ -1,6 +1,8 @@
-// The port's part of EVAL and its relatives. In all functions, the command's action must be RespScript.
+// The part of EVAL and its variants that runs at the Redis port. In all functions, the command's action must
+// be RespScript.
 //
-// A script that may write its only key goes to that key's owner as a program. All others run at the port.
+// A script that has one key and may write it is sent to that key's owner as a program. All other scripts run
+// on the node that received them.
 #pragma once
 
 #include <string>
@@ -13,7 +15,8 @@
 
 namespace ringkv {
 
-// Puts the source of an EVAL into the cache. resp_prepare_script() reports why that was not possible.
+// Puts the source of an EVAL into the cache. It ignores errors, because resp_prepare_script() reports them
+// later.
 void resp_cache_script_of(const RespCall& call, RespSession& session);
 
 // Checks the arguments and the caller's role, and turns the arguments into those of an EVAL. Returns the text
@@ -21,10 +24,11 @@ void resp_cache_script_of(const RespCall& call, RespSession& session);
 std::string resp_prepare_script(RespCall& call, RespSession& session);
 bool resp_script_has_key(const RespCall& call);
 bool resp_script_may_write(const RespCall& call, const RespSession& session);
-// Refuses the writes that the command or the caller's role forbids.
+// Runs the script on `keys`. It refuses the writes that the command or the caller's role forbids.
 ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
                               const RespArguments& arguments, RespSession& session);
-// The answer has the result of reading the script's key, or no result if it has none.
+// Runs a script that can't write. `answer` holds the result of reading the script's key, or no result if the
+// script has no key.
 void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
                              RespWriter& out);
 

@@ -16,13 +16,13 @@ inline constexpr std::string_view kSentinelService = "ringkv";
 // Each element is a valid HOST:PORT of a Redis port.
 using SentinelCandidates = std::vector<std::string>;
 
-// `others` has the states of the other members of this node's site. A node that is not ready is a candidate
-// only if there is no other.
+// `others` has the states of the other members of this node's site. If this node is not ready, it is a
+// candidate only if there is no other.
 SentinelCandidates sentinel_candidates(const std::string& own_address, bool is_ready,
                                        const std::vector<const PeerState*>& others, const ClusterView& view);
 
-// Returns nothing while the store is closed. The node then knows no members, and by naming itself it would
-// keep clients from asking the next sentinel.
+// Returns an empty list while the store is closed. The node then knows no members. If it named itself,
+// clients would not ask the next sentinel.
 SentinelCandidates known_candidates(const RespSettings& settings);
 
 // Orders the candidates by rendezvous hashing of the client's host, with the master first. All nodes

@@ -1,4 +1,5 @@
-// The subscriptions of one connection to a sentinel's events, and the master that its client was last told.
+// The subscriptions of one connection to a sentinel's events, and the master that was last reported to its
+// client.
 #pragma once
 
 #include <cstddef>
@@ -20,19 +21,21 @@ class SentinelSubscription {
   static constexpr size_t kNameBytesMax = 64;
   enum class Kind : uint8_t { kChannel, kPattern };
 
-  // These two write the replies. Without names, the second ends all subscriptions of that kind.
+  // Both functions write the command's replies. Without names, unsubscribe() ends all subscriptions of that
+  // kind.
   void subscribe(Kind kind, std::span<const std::string> names, RespWriter& out);
   void unsubscribe(Kind kind, std::span<const std::string> names, RespWriter& out);
   size_t count() const { return channels_.size() + patterns_.size(); }
 
-  // The client has asked for the master, and the answer was chosen from these candidates.
+  // Call this when the client has asked for the master. `candidates` are those from which the answer was
+  // chosen.
   void on_asked(std::vector<std::string> candidates) {
     if (count() > 0) return;
     candidates_ = std::move(candidates);
     has_asked_ = true;
   }
-  // Writes the messages for the change since the last call. The first call has nothing to compare with,
-  // unless the client has asked.
+  // Writes the messages that report a change of the master since the last call. The first call writes
+  // nothing, unless on_asked() has recorded earlier candidates.
   void announce(const std::vector<std::string>& candidates, std::string_view client_address, RespWriter& out);
 
  private:
