@@ -1,6 +1,7 @@
 #include "node/doors/resp/sentinel/subscription.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.h"
 #include "node/doors/resp/glob.h"
