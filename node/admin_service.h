@@ -43,7 +43,7 @@ class AdminService {
   AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,
                uint32_t members_expected);
 
-  // Each answers once, by the deadline.
+  // Each overload answers its request once, by the deadline.
   void serve(const Requester& requester, const ClientStatus& request, Time deadline);
   void serve(const Requester& requester, const ClientRing& request, Time deadline);
   void serve(const Requester& requester, const ClientRouting& request, Time deadline);

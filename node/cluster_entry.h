@@ -37,7 +37,7 @@ class ClusterEntry {
   bool is_under_way() const { return founder_ || joiner_; }
   std::string why_waiting() const;
   bool has_joined() const { return joined_; }
-  // The member that has admitted this node has said where the others are.
+  // Returns the other members' states, with their addresses, as sent by the member that admitted this node.
   const std::vector<PeerState>& joined_peers() const { return joined_peers_; }
 
  private:
@@ -53,8 +53,8 @@ class ClusterEntry {
 
   Boot boot_;
   std::function<void(Status)> done_;
-  std::unique_ptr<Founder> founder_;  // while it looks for an existing cluster
-  std::unique_ptr<Joiner> joiner_;    // until the tick after it has joined
+  std::unique_ptr<Founder> founder_;  // set while the node looks for an existing cluster
+  std::unique_ptr<Joiner> joiner_;    // kept until the tick after the node has joined
   bool joined_ = false;
   std::vector<PeerState> joined_peers_;
 };

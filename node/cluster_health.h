@@ -2,8 +2,8 @@
 // puts the result into words. It is a pure function of the ring and those conditions.
 //
 // A read needs r owners that answer and have all of the partition. A write needs one owner that takes puts,
-// and w owners or fallback nodes that do; during a ring change it needs them on both preference lists.
-// For a local bucket, only the owners in the site of the node asked count.
+// and w owners or fallback nodes that do. During a ring change, it needs them on both preference lists.
+// For a local bucket, only the owners in the queried node's site count.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 namespace ringkv {
 
 struct MemberCondition {
-  std::optional<TransferReport> report;  // nothing if the member did not answer
+  std::optional<TransferReport> report;  // empty if the member did not answer
   bool is_down = false;                  // it was already known to be unreachable
   bool is_forgetful = false;             // it was restored from an older copy (gossip/older_copy.h)
   bool never_started = false;            // it was admitted, and has not come up
@@ -28,7 +28,7 @@ struct MemberCondition {
   bool is_passed_over = false;  // as in ClusterView
 };
 
-// The settings of the node asked that decide whether it takes a put.
+// These settings of the queried node decide whether it accepts a put.
 struct PutSettings {
   bool hints_enabled = true;
   uint32_t members_expected = 0;  // the first put waits for this many members (--bootstrap-expect)

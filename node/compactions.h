@@ -1,5 +1,6 @@
 // Serves operators' requests to compact the store. One rewrite runs at a time. Requests that arrive during a
-// rewrite share the next one, because the present one may have passed what they want gone.
+// rewrite share the next one, because the running rewrite may already have passed the data that they want
+// removed.
 //
 // All calls happen on the loop thread.
 #pragma once

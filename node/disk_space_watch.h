@@ -1,6 +1,6 @@
-// Watches the free space on a node's disk. Below the reserve it has puts refused. It has the store rewritten
-// so that deleted data gives its space back: at once on a full disk, and otherwise when that is worth the
-// work.
+// Watches the free space on a node's disk. The node refuses puts while the free space is below the reserve.
+// This class also starts rewrites of the store, which free the space of deleted data. It does so at once on a
+// full disk, and otherwise when enough space can be freed.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -31,12 +31,14 @@ class DiskSpaceWatch {
 
   DiskSpaceWatch(Log& log, Settings settings) : log_(log), settings_(std::move(settings)) {}
 
-  // Starts no rewriting: a start that the other members refuse would have to wait for it.
+  // This function starts no rewrite. If the other members refused this boot, the node would have to wait for
+  // the rewrite before it could stop.
   void on_opened(Life& life, const Life::DiskSpace& space);
   // Call while the node serves. Measures the disk if that is due.
   void on_tick(Life& life, Time now);
   void on_failed(const Life& life, const Status& why);
-  // For `kvctl fault disk-full`. Takes effect at once, and lasts over a reopening of the store.
+  // Implements `kvctl fault disk-full`. The fault takes effect at once, and survives a reopening of the
+  // store.
   void simulate_full(Life& life, bool full);
 
   void add_to(Metrics& metrics) const;

@@ -1,5 +1,5 @@
-// What a real node keeps on its machine for the sake of security: the keyring, the audit log, and the file
-// that tells `kvctl --data` where the node is. A Db owns one beside its Node.
+// Manages a real node's security files: the keyring, the audit log, and the file that tells `kvctl --data`
+// where the node is. A Db owns one beside its Node.
 //
 // Once the loop runs, all calls but close() happen on it.
 #pragma once
@@ -31,12 +31,12 @@ class HostSecurity {
   // Opens the keyring if the options ask for TLS or a member's directory remembers it, and gives its streams
   // to the runtime. The options must have passed the checks of node/security_options.h.
   Status open(const Options& options, const Identity& identity);
-  // After open(): fills in the settings about keys and the audit log.
+  // Fills in the settings about keys and the audit log. Call this after open().
   void add_to(Node::Settings& settings, const Options& options);
 
-  // The runtime has bound its ports.
+  // Call this when the runtime has bound its ports.
   void on_listening();
-  // The node serves for the first time.
+  // Call this when the node first begins to serve.
   void on_started(const Node& node);
   void on_tick(Time now, Node& node);
 
@@ -58,11 +58,11 @@ class HostSecurity {
   uint64_t certificate_lifetime_s_ = 0;  // zero: the node doesn't issue its own certificate
   // The keyring's events wait until the node serves, because only the ring says whether they are logged.
   std::vector<AuditEvent> certificate_events_;
-  std::optional<Time> write_local_file_at_;  // after a failure
-  bool has_unused_key_ = false;              // from a first start that failed
+  std::optional<Time> write_local_file_at_;  // when to retry a failed write
+  bool has_unused_key_ = false;              // A failed first start has left a key behind.
 };
 
-// The host names of the options that requests to the HTTP port may use. They include the IP addresses.
+// Returns the host names and IP addresses in the options. Requests to the HTTP port may use these hosts.
 std::vector<std::string> http_hosts_of(const Options& options);
 
 }  // namespace ringkv

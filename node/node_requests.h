@@ -20,7 +20,7 @@ namespace ringkv {
 
 class NodeRequests {
  public:
-  // The first put opens the ring only when that has `members_expected` members.
+  // The first put opens the ring only when the ring has `members_expected` members.
   NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
                AdminService::Parts parts, uint32_t members_expected);
 
@@ -66,7 +66,8 @@ class NodeRequests {
   const uint32_t members_expected_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;
-  FirstPuts first_updates_;  // wait until the ring records that all members have their feature
+  // These updates wait until the ring records that all members support the feature that they need.
+  FirstPuts first_updates_;
   Features features_being_recorded_;
 };
 

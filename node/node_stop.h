@@ -42,8 +42,8 @@ class NodeStop {
         done_(std::move(done)) {}
 
   void begin_handover(ClusterMember& member, const std::string& why);
-  // Clients that ignore the notice of the stop would be refused for seconds, so they are served until the
-  // handover ends.
+  // The node serves clients until the handover ends. Otherwise, clients that ignore the stop notice would be
+  // refused for seconds.
   bool is_handing_over() const { return handover_began_at_.has_value(); }
   // Returns whether an accepted request may still begin.
   bool has_time() const { return !has_finished_requests_ && environment_.clock.now() < until_; }

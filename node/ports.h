@@ -31,7 +31,7 @@ class HttpRoutes;
 
 class Ports {
  public:
-  // What the references name must outlive the ports.
+  // The referenced objects must outlive the ports.
   struct Parts {
     RequestService& service;
     RequestCounts& counts;
@@ -61,7 +61,7 @@ class Ports {
   void check_peer_proofs();
   // Ends all connections to and from other nodes.
   void close_peers();
-  // The same, and gives up all requests of clients. The HTTP port keeps its connections.
+  // Like close_peers(), but it also abandons all client requests. The HTTP port keeps its connections.
   void abandon_requests(std::string_view why);
   void close_all(std::string_view why);
 
@@ -72,7 +72,7 @@ class Ports {
 
   Doors doors_;
   std::vector<std::unique_ptr<RequestDoor>> request_doors_;
-  HttpRoutes* http_routes_ = nullptr;  // of one of those
+  HttpRoutes* http_routes_ = nullptr;  // owned by one of request_doors_
   PeerFaults faults_;
   PeerDoor peer_door_;
   PeerLinks links_;

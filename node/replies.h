@@ -1,4 +1,4 @@
-// Answers to requests that the node gives itself, outside the coordinator and the convergence code.
+// Sends the replies that the node produces itself, outside the coordinator and the convergence code.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -24,7 +24,8 @@ class Replies {
     doors_.answer(requester, reply);
   }
 
-  // The refusal names no boot, because nobody has checked whether an earlier try of this put was written.
+  // The refusal names no boot, because the node has not checked whether an earlier attempt of this put was
+  // written.
   void refuse_put(const Requester& requester, Status why) const {
     doors_.answer(requester, {.status = std::move(why), .epoch = life_.ring().epoch()});
   }

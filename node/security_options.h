@@ -14,9 +14,9 @@ bool uses_own_pki(const Options& options);
 // True for `tls` and for the options that imply it.
 bool asks_for_tls(const Options& options);
 
-// What must hold at every start.
+// Checks the rules that apply at every start.
 Status check_security_options(const Options& options);
-// What must hold in addition while the node belongs to no cluster.
+// Checks the additional rules that apply while the node belongs to no cluster.
 Status check_security_of_first_start(const Options& options);
 
 }  // namespace ringkv

@@ -19,7 +19,8 @@ class StoreRecovery {
  public:
   StoreRecovery(const Clock& clock, Log& log) : clock_(clock), log_(log) {}
 
-  // An append or fsync has failed, a compaction has met a damaged file, or a scrub has found records lost.
+  // An append or fsync has failed, a compaction has met a damaged file, or a scrub has found that records are
+  // lost.
   // What is on disk is known only after reopening, so the caller must stop acknowledging.
   void on_failed(const Status& why);
   // A read has met damage. Returns true if the store must be reopened to set a file aside.
@@ -30,7 +31,7 @@ class StoreRecovery {
   void on_opened(const OpenedStore& opened);
   void on_reopen_failed(const Status& why);
 
-  // The reason for the latest reopening; empty if there was none.
+  // Returns the reason for the latest reopening, or an empty string if there was none.
   const std::string& failure() const { return failure_; }
   // Returns true while the store is closed because its disk is full.
   bool is_out_of_space() const { return out_of_space_; }

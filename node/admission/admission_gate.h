@@ -1,5 +1,5 @@
 // Follows each get, write and scan of a client from its arrival to its answer (docs/internals/overload.md). A
-// request that finds the window full waits here, where nothing has been written yet.
+// request waits here while the window is full. A waiting request has written nothing yet.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -34,14 +34,14 @@ class AdmissionGate {
     const Clock& clock;
     SlowLog& slow_log;
     std::function<const Coordinator*()> coordinator;  // It returns nullptr while the node doesn't serve.
-    // Both must lead to on_answered(), and may do so at once.
+    // Each of these two callbacks must lead to a call of on_answered(), which may happen before it returns.
     std::function<void(const Caller&, ClientRequest&&, const Requester&)> start;
     std::function<void(const Requester&, Status)> refuse;
   };
 
   AdmissionGate(const Settings& settings, Parts parts);
 
-  // Numbers a ticket, so that its request can be submitted.
+  // Gives the ticket the number that submit() needs.
   void number(RequestTicket& ticket) { ticket.admission = ++last_number_; }
   void submit(const RequestTicket& ticket, const Caller& caller, ClientRequest&& request,
               const Requester& requester);
@@ -74,7 +74,7 @@ class AdmissionGate {
     Stage stage = Stage::kNotStarted;
     std::unique_ptr<Waiting> waiting;
 
-    // The rest is for the log of slow requests.
+    // The remaining fields are for the log of slow requests.
     ListenerId door = kNoListener;
     uint64_t token = 0;
     std::string token_name;
@@ -104,7 +104,7 @@ class AdmissionGate {
   AdmissionWindow window_;
   FairQueue queue_;
   Table requests_;
-  std::vector<Table::node_type> spares_;  // Their memory is used again.
+  std::vector<Table::node_type> spares_;  // New requests reuse the memory of these entries.
   Number last_number_ = 0;
   bool is_advancing_ = false;
 

@@ -1,6 +1,6 @@
-// Decides how many requests a node lets run at once. That is as many as have succeeded within the queue
-// delay, plus a fixed number. By Little's law, the window grows while requests take less than that delay, and
-// shrinks otherwise.
+// Decides how many requests a node lets run at once. This window is a fixed minimum plus the number of
+// requests that succeeded during the last queue delay. By Little's law, the window grows while requests take
+// less than that delay, and shrinks otherwise.
 //
 // Requests are counted by their weights. This class is pure.
 #pragma once

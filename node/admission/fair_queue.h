@@ -1,5 +1,6 @@
-// Orders the requests that wait for admission. The party with the least running comes first, and its
-// connections take turns. Each connection's requests keep their order. This class is pure.
+// Orders the requests that wait for admission. A party is a group of requests that share one token or client
+// address. The party with the lowest running weight comes first, and its connections take turns. Each
+// connection's requests keep their order. This class is pure.
 #pragma once
 
 #include <cstddef>
@@ -17,10 +18,10 @@ namespace ringkv {
 
 class FairQueue {
  public:
-  using Number = uint64_t;  // A later request has a higher one.
+  using Number = uint64_t;  // A later request has a higher number.
   using PartyId = uint64_t;
 
-  // The requests that may be refused have this much memory, and so have the others.
+  // This memory limit applies separately to the requests that may be refused and to those that may not.
   static constexpr size_t kBytesMax = size_t{64} << 20;
 
   struct Entry {
@@ -28,7 +29,7 @@ class FairQueue {
     PartyId party = 0;
     uint64_t connection = 0;
     size_t bytes = 0;
-    std::optional<Time> refused_at = {};  // Without it, the request is never refused.
+    std::optional<Time> refused_at = {};  // If this is unset, the request is never refused.
   };
 
   void add(const Entry& entry);
@@ -36,9 +37,10 @@ class FairQueue {
   void on_started(PartyId party, size_t weight);
   void on_ended(PartyId party, size_t weight);
 
-  // Each of these three names a request, which the caller must then remove.
+  // Each of the next three functions returns a request, which the caller must then remove.
   //
-  // Returns the request that starts next. Without a free place, only a party with nothing running gets one.
+  // Returns the request that starts next. Without a free place, only a party with no running request gets a
+  // turn.
   std::optional<Number> take_turn(bool has_free_place);
   std::optional<Number> overdue(Time now) const;
   // If the queue is too large, this returns a new request of the party with the longest queue.
@@ -47,7 +49,7 @@ class FairQueue {
   size_t size() const { return size_; }
   // Returns true if the party has neither running nor waiting requests.
   bool is_idle(PartyId party) const { return !parties_.contains(party); }
-  // These two count only the requests that are never refused.
+  // These two functions count only the requests that are never refused.
   bool holds_back(uint64_t connection) const { return patient_.contains(connection); }
   bool is_crowded() const { return patient_bytes_ >= kBytesMax; }
 
@@ -55,7 +57,7 @@ class FairQueue {
   struct Party {
     size_t running = 0;
     size_t refusable_bytes = 0;
-    uint64_t turn = 0;  // It orders the parties that have equally much running.
+    uint64_t turn = 0;  // Breaks ties between parties with the same running weight.
     uint64_t last_connection = 0;
     std::set<std::pair<uint64_t, Number>> waiting;  // by connection
     std::map<Number, uint64_t> refusable;           // with their connections
@@ -69,7 +71,7 @@ class FairQueue {
   std::set<std::tuple<size_t, uint64_t, PartyId>> by_running_;
   std::set<std::pair<size_t, PartyId>> by_refusable_bytes_;
   std::set<std::pair<Time, Number>> refusals_;
-  std::unordered_map<uint64_t, size_t> patient_;  // how many requests of each connection
+  std::unordered_map<uint64_t, size_t> patient_;  // counts the never-refused requests by connection
   size_t size_ = 0;
   size_t refusable_bytes_ = 0;
   size_t patient_bytes_ = 0;

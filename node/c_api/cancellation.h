@@ -9,7 +9,7 @@
 
 namespace ringkv::c_api {
 
-// One thread sleeps on this object until another thread wakes it. A wake that comes first is not lost.
+// One thread sleeps on this object until another thread wakes it. A wake() before the sleep() is not lost.
 class Wakeup {
  public:
   Wakeup();
@@ -45,7 +45,8 @@ class Cancellation {
 
  private:
   std::atomic<bool> is_cancelled_ = false;
-  // These are shared, because a child process inherits them without the threads that sleep on them.
+  // The Wakeups have shared owners, because a child process inherits them without the threads that sleep on
+  // them.
   std::set<std::shared_ptr<Wakeup>> subscribers_;
 };
 

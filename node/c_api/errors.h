@@ -1,4 +1,4 @@
-// How the C API reports errors, checks its arguments and keeps exceptions in.
+// These helpers report the C API's errors, check its arguments, and keep exceptions from reaching the caller.
 //
 // Inside this folder, a refusal is thrown as a ringkv_error_t. Each exported function that can fail runs its
 // body through guarded(), which turns whatever was thrown into a code.
@@ -21,9 +21,9 @@ struct ringkv_error_t {
   ringkv_code_t code = RINGKV_OK;
   std::string message;
   std::string operation_id;
-  uint64_t revision = 0;  // of a false condition
+  uint64_t revision = 0;  // the key's revision, if a condition was false
   ringkv::StatusReason reason = ringkv::StatusReason::kNone;
-  std::optional<size_t> index = {};  // of an entry of an atomic write
+  std::optional<size_t> index = {};  // the entry of an atomic write that caused the error
 };
 
 namespace ringkv::c_api {
@@ -69,8 +69,8 @@ __attribute__((no_sanitize("undefined"))) ringkv_code_t guarded(ringkv_error_t**
     return RINGKV_OK;
 #ifdef __GLIBCXX__
   } catch (const abi::__forced_unwind&) {
-    // The thread is ending, for example by pthread_exit() in a callback. To stop that would abort the
-    // process.
+    // The thread is ending, for example by pthread_exit() in a callback. Swallowing this exception would
+    // abort the process.
     throw;
 #endif
   } catch (...) {
@@ -78,7 +78,8 @@ __attribute__((no_sanitize("undefined"))) ringkv_code_t guarded(ringkv_error_t**
   }
 }
 
-// Nothing is written yet, so an exception from a C++ caller's function must not count as an unknown outcome.
+// Calls `function` before a write is sent. Nothing is written yet, so an exception from a C++ caller's
+// function must not count as an unknown outcome.
 template <class Function>
 void call_before_write(const Function& function) {
   ringkv_error_t* thrown = nullptr;

@@ -18,7 +18,8 @@
 
 namespace ringkv::c_api {
 
-// The descriptor is readable exactly while there is a tag. Any thread may use this class.
+// Queues the tags of finished calls. The descriptor is readable exactly while the queue has a tag. Any thread
+// may use this class.
 class FinishedTags {
  public:
   FinishedTags();

@@ -63,7 +63,7 @@ ringkv_code_t set(Settings<T>* settings, const char* setter, const Change& chang
 
 template <class T>
 const T& or_defaults(const Settings<T>* settings) {
-  // Never destroyed, because other threads may still make calls while the process exits.
+  // The defaults are never destroyed, because other threads may still make calls while the process exits.
   static const T* const defaults = new T();
   return settings == nullptr ? *defaults : settings->checked();
 }
@@ -114,7 +114,8 @@ struct RequestOptions {
   }
 
   ModifyOptions for_modify() const {
-    // To ignore a condition, as other options are ignored, could overwrite what the caller meant to protect.
+    // Other options that don't apply are ignored. Ignoring a condition could overwrite what the caller meant
+    // to protect.
     if (put.if_revision)
       refuse(RINGKV_INVALID_ARGUMENT,
              "modify takes no if_revision; its condition is the revision that it reads");
@@ -181,7 +182,7 @@ struct ringkv_options_t : ringkv::c_api::Settings<ringkv::Options> {
 };
 struct ringkv_client_options_t : ringkv::c_api::Settings<ringkv::c_api::ConnectOptions> {};
 struct ringkv_request_options_t : ringkv::c_api::Settings<ringkv::c_api::RequestOptions> {
-  // Scans share it, because they may outlive their options.
+  // Scans share the cancellation, because they may outlive their options.
   const std::shared_ptr<ringkv::c_api::Cancellation> cancellation =
       std::make_shared<ringkv::c_api::Cancellation>();
 };

@@ -31,7 +31,8 @@ class ClosableStore {
   void remove_lock(const std::shared_ptr<StoreLock>& removed);
 
   Status close();
-  // close() cancels this. Otherwise a watch would keep a client connected until its wait has passed.
+  // close() triggers this cancellation. Otherwise a watch would keep a client connected until its wait has
+  // passed.
   Cancellation& closing() { return closing_; }
 
  private:
@@ -44,8 +45,8 @@ class ClosableStore {
 
 // Throws if the handle is NULL or closed.
 std::shared_ptr<Store> borrow(const ringkv_store_t* store);
-// A write that repeats an earlier one stays unknown when the store is closed: the first try may have
-// happened.
+// Like borrow(), but a closed store throws RINGKV_UNKNOWN_OUTCOME if the write has an operation id. Such a
+// write may be a retry, and the first attempt may have succeeded.
 std::shared_ptr<Store> borrow_for_write(const ringkv_store_t* store, const std::string& operation_id);
 
 }  // namespace ringkv::c_api

@@ -34,7 +34,8 @@ class Committer {
    public:
     virtual ~Observer() = default;
 
-    // These three are called in this order for each batch, the second once for each message that has waited.
+    // These three functions are called in this order for each batch. on_released() is called once for each
+    // message that waited for the batch.
     virtual void on_batch_written(const Commit& commit, Duration took) = 0;
     virtual void on_released(Outgoing&& outgoing) = 0;
     virtual void on_committed(const Commit& commit) = 0;
@@ -46,23 +47,23 @@ class Committer {
             Observer& observer)
       : clock_(clock), store_(store), jobs_(jobs), stalls_(stalls), observer_(observer) {}
 
-  // The message or the call waits for the open batch.
+  // These two functions delay a message or a call until the open batch is committed.
   template <class AnyMessage>
   void hold(NodeId to, AnyMessage&& message) {
     waiting_.emplace_back(std::in_place_type<Outgoing>, to, std::forward<AnyMessage>(message));
   }
   void after_commit(std::function<void()> then);
 
-  // Asks for a sync if buffered writes have waited long enough, or if a stalled disk needs to be tried.
+  // Asks for a sync if buffered writes have waited long enough, or if a stalled disk needs a probe.
   void on_tick(Time now);
   // Begins to write the open batch, unless another one is under way.
   void on_turn_end();
-  // Drops all that waits, and writes nothing more.
+  // Drops all waiting messages and calls. No further batch is written.
   void abandon();
 
   bool is_idle() const { return !is_writing_ && !store_.has_staged(); }
   uint64_t commits() const { return commits_; }
-  // Returns the last batch with records or votes that is synced (gossip/sync_progress.h).
+  // Returns the last synced batch that has records or votes (gossip/sync_progress.h).
   BatchNumber synced_write_batch() const { return synced_write_batch_; }
 
  private:
@@ -79,12 +80,12 @@ class Committer {
   DiskStallWatch& stalls_;
   Observer& observer_;
 
-  std::vector<Waiting> waiting_;     // for the open batch, in order
-  std::vector<Waiting> committing_;  // for the one that is being written
+  std::vector<Waiting> waiting_;     // These wait for the open batch, in order.
+  std::vector<Waiting> committing_;  // These wait for the batch that is being written.
   bool is_writing_ = false;
   bool is_abandoned_ = false;
   Time began_at_;
-  Time sync_due_at_ = Time::max();  // for the buffered batches
+  Time sync_due_at_ = Time::max();  // when the buffered batches must be synced
   BatchNumber last_write_batch_ = 0;
   BatchNumber synced_write_batch_ = 0;
   uint64_t commits_ = 0;

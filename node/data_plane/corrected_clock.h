@@ -1,5 +1,5 @@
-// The time by which a node's data plane works. Its wall clock is the cluster's if this machine's is wrong. It
-// runs on by monotonic time between two corrections, so nothing is judged by a clock that has just jumped.
+// The clock of a node's data plane. It uses the cluster's wall time if this machine's clock is wrong. Between
+// two corrections it advances by monotonic time, so no decision uses a clock that has just jumped.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,8 @@ class CorrectedClock {
   CorrectedClock(const Clock& clock, Log& log)
       : clock_(clock), log_(log), corrected_{clock.now(), clock.wall_now()} {}
 
-  // Takes what gossip/cluster_clock.h has found, and logs when that changes.
+  // Applies the correction and the doubt that gossip/cluster_clock.h has computed. Logs when a correction
+  // begins or ends, and when doubt arises.
   Moment correct(int64_t correction_micros, Duration doubt);
 
   Moment moment() const {

@@ -1,6 +1,6 @@
-// All that membership may ask of the data plane: to persist its records, to adopt a ring, to hear what
-// membership has learned, and to report a summary. Life implements it. Membership sees no store, hint or
-// replica message.
+// Membership uses the data plane only through this interface. The data plane persists membership's records,
+// adopts rings, receives what membership has learned, and reports a summary. Life implements it. Membership
+// sees no store, hint or replica message.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -34,7 +34,7 @@ class DataPlane {
 
   virtual const RingView& ring_view() const = 0;
   virtual const Ring& ring() const = 0;
-  // The ring holds at once, and is on disk before any message that relies on it leaves.
+  // The ring takes effect at once. It is on disk before any message that relies on it leaves.
   virtual void adopt_ring(RingDescription ring, std::function<void()> on_disk) = 0;
 
   // ---- What membership has learned
@@ -44,13 +44,14 @@ class DataPlane {
   virtual void on_link_restored(NodeId node) = 0;
   // The node has restarted.
   virtual void on_boot(NodeId node) = 0;
-  // The latest boots of all members, as far as they agree on them.
+  // Sets the latest boots of all members, as far as the members agree on them.
   virtual void set_boots(BootClosing::Boots boots) = 0;
-  // How far this machine's clock is from the cluster's time.
+  // Sets the offset between this machine's clock and the cluster's time.
   virtual void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) = 0;
   // Called once a second with what the operator and the other members say about the pace of transfers.
   virtual void pace_transfers(TransferPace::Second second) = 0;
-  // The data directory is an older copy of itself. No partition serves reads until it has caught up.
+  // Call this if the data directory turns out to be an older copy. No partition serves reads until it has
+  // caught up.
   virtual void lose_all() = 0;
 
   // ---- Reporting
@@ -61,8 +62,8 @@ class DataPlane {
   // Returns whether a request that was forwarded to the node is still unanswered.
   virtual bool has_forwarded_to(NodeId node) const = 0;
   virtual const BootRetirement& retirement() const = 0;
-  // The node may have lost votes of a consistent bucket, and catches up only after a ring that names its
-  // boot.
+  // Returns true if this node may have lost votes of a consistent bucket, and waits for a ring that names its
+  // boot. It can catch up only after that.
   virtual bool awaits_new_epoch() const = 0;
 };
 

@@ -27,15 +27,15 @@ class DiskStallWatch {
 
   // Returns kFit, kDiskSlow or kDiskHangs.
   Fitness fitness() const;
-  // A stalled disk gets no requests, so only syncs of its own can show that it has recovered.
+  // A stalled disk gets no requests, so only extra syncs can show that it has recovered.
   bool wants_probe() const;
 
  private:
   std::optional<Time> ticked_at_;
-  std::optional<Duration>
-      write_delay_;  // The write under way has taken so much longer than its size explains.
+  // How much longer the running write has taken than its size explains.
+  std::optional<Duration> write_delay_;
   size_t reads_ = 0;
-  Duration read_silence_{};  // Reads have been under way for so long, and none has ended.
+  Duration read_silence_{};  // how long reads have been running without any of them ending
   Duration since_sync_{};
   uint32_t slow_syncs_ = 0;  // in a row
   Duration since_slow_write_{};

@@ -1,5 +1,5 @@
-// Runs work on a storage engine off the loop, and knows whether any is left. The engine must stay open until
-// then. A continuation is dropped if this object is gone when its work ends.
+// Runs work on a storage engine off the loop, and counts the unfinished jobs. The engine must stay open until
+// all jobs have ended. A continuation is dropped if this object is gone when its work ends.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -21,7 +21,7 @@ class EngineJobs {
   EngineJobs(const EngineJobs&) = delete;
   EngineJobs& operator=(const EngineJobs&) = delete;
 
-  // These two are as in Executor, but `work` gets the engine.
+  // These two functions behave like those of Executor, but `work` gets the engine.
   template <class Work, class Then>
   void run(Lane lane, Work work, Then then) {
     executor_.run(

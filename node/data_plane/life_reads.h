@@ -1,5 +1,5 @@
 // Carries out the disk reads that the cores ask for. A worker does each read, and the result comes back on
-// the loop. DiskReads decides when.
+// the loop. DiskReads decides when each read starts.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -22,10 +22,10 @@ class LifeReads {
   LifeReads(const Clock& clock, DiskReads::Run run, OnRead on_read)
       : reads_(clock, std::move(run)), on_read_(std::move(on_read)) {}
 
-  // A client waits for these.
+  // A client waits for these reads.
   void read(ReadRecord read);
   void read(ReadSlice read);
-  // These run in the background.
+  // These reads run in the background.
   void read(ReadRange read);
   void read(ReadHint read);
   void read(ReadHints read);

@@ -1,7 +1,7 @@
 // Answers a get on the thread that asks, from this node's own copy, without waking the loop.
 //
 // It reads a snapshot that the loop publishes, and only what the engine has in memory, so it never waits for
-// the disk. Whenever it is not sure, it answers nothing, and the get goes to the loop as usual.
+// the disk. If it cannot be sure of the answer, it returns nothing, and the get goes to the loop as usual.
 #pragma once
 
 #include <array>
@@ -25,7 +25,7 @@ namespace ringkv {
 
 class LocalReader {
  public:
-  // It holds as long as the ring stays the same and all copies of the node are complete.
+  // A snapshot is valid as long as the ring stays the same and all copies of the node are complete.
   struct Snapshot {
     Engine* engine = nullptr;
     const ChangeMarks* marks = nullptr;
@@ -35,7 +35,7 @@ class LocalReader {
     size_t owners = 0;        // of each partition
     std::vector<bool> owned;  // by partition
     std::vector<BucketDescription> buckets;
-    const RetiredBoots* retired = nullptr;  // It doesn't change while the snapshot holds.
+    const RetiredBoots* retired = nullptr;  // It doesn't change while the snapshot is valid.
     std::vector<Mark> floor_marks = {};     // by partition; committed before the snapshot was made
   };
   struct Counts {
@@ -45,7 +45,7 @@ class LocalReader {
 
   explicit LocalReader(const Clock& clock) : clock_(clock) {}
 
-  // Any thread.
+  // Any thread may call this.
   std::optional<ClientReply> get(const ClientGet& get);
 
   // ---- These are called on the loop.
@@ -56,8 +56,9 @@ class LocalReader {
   bool is_published() const { return snapshot_ != nullptr; }
   // Expiry is judged by the cluster's time.
   void set_time(Moment moment);
-  // Another owner stamps a write of this key, and may acknowledge it before the copy here has it. The key is
-  // left to the loop from now on, where its gets must set ClientGet::wants_confirmation.
+  // Call this when another owner stamps a write of this key. That owner may acknowledge the write before the
+  // local copy has it. From now on, only the loop serves gets of the key, and they must set
+  // ClientGet::wants_confirmation.
   void note_forwarded(std::string_view bucket, std::string_view key);
   // Any thread may call this. It can also be true for a key that shares its hash with a forwarded one.
   bool was_forwarded(std::string_view bucket, std::string_view key) const;
@@ -80,7 +81,7 @@ class LocalReader {
   const Clock& clock_;
   std::array<Stripe, kStripes> stripes_;
   std::unique_ptr<const Snapshot> snapshot_;
-  std::atomic<int64_t> wall_ahead_micros_ = 0;  // of the monotonic clock
+  std::atomic<int64_t> wall_ahead_micros_ = 0;  // wall time minus monotonic time
   std::vector<std::atomic<uint64_t>> forwarded_ = std::vector<std::atomic<uint64_t>>(kForwardedWords);
 };
 

@@ -7,8 +7,8 @@
 
 namespace ringkv {
 
-// For example "n4 is joining, data transfer started". The rings may be several epochs apart. A long list is
-// cut.
+// Returns a text such as "n4 is joining, data transfer started". The rings may be several epochs apart. A
+// long list is truncated.
 std::string ring_difference(const RingDescription& before, const RingDescription& after);
 
 }  // namespace ringkv

@@ -1,5 +1,6 @@
-// How a member greets the others and is greeted by them. Decides which boots of other nodes are accepted,
-// keeps this node's generation above what others remember, and asks the seeds where the members are.
+// Handles the greetings between this member and the others. This class decides which boots of other nodes are
+// accepted, keeps this node's generation above what others remember, and asks the seeds where the members
+// are.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -25,14 +26,14 @@ namespace ringkv {
 
 class ClusterGreetings {
  public:
-  // The rest of membership, which is told what the greetings reveal.
+  // The rest of membership implements this interface to learn what the greetings reveal.
   class Observer {
    public:
     virtual ~Observer() = default;
 
-    // Whether gossip has brought any state of the node.
+    // Returns whether gossip has delivered any state of the node.
     virtual bool has_state_of(NodeId node) const = 0;
-    // How far the node's latest boots are known to have synced.
+    // Returns how far the node's latest boots are known to have synced.
     virtual std::vector<SyncedBatch> synced_batches_of(NodeId node) const = 0;
     // The node has restarted. Its earlier boots are over.
     virtual void on_new_boot(NodeId node, Boot boot) = 0;
@@ -45,7 +46,7 @@ class ClusterGreetings {
     // This node has a higher generation now, and that is on disk.
     virtual void on_generation_raised() = 0;
     virtual void on_reachability_changed() = 0;
-    // A member refuses this running node for good. NOT_FOUND means that it was removed from the ring.
+    // A member refuses this running node permanently. NOT_FOUND means that it was removed from the ring.
     virtual void on_expelled(const Status& why) = 0;
   };
 
@@ -61,11 +62,11 @@ class ClusterGreetings {
   ClusterGreetings(const ClusterGreetings&) = delete;
   ClusterGreetings& operator=(const ClusterGreetings&) = delete;
 
-  // Greets the other members. Calls `greeted` once: when all that can be reached have accepted this boot, or
+  // Greets the other members. Calls `greeted` once: when all reachable members have accepted this boot, or
   // when one refuses it.
   void start(const std::vector<NodeId>& others, std::function<void(Status)> greeted);
   bool is_starting() const { return introduction_.under_way(); }
-  // A start that ends here with a refusal may destroy this object.
+  // If this call ends the start with a refusal, the `greeted` callback may destroy this object.
   void on_tick(Time now, const ClusterView& view);
 
   // ---- From the peer port and the links
@@ -80,10 +81,11 @@ class ClusterGreetings {
   // Call after a ring was adopted. Forgets the nodes that it doesn't name.
   void on_ring(const std::vector<NodeId>& removed);
 
-  // Another node remembers generation `known` of this one.
+  // Call this when another node remembers generation `known` of this node.
   void raise_generation(uint64_t known);
   uint64_t generation() const { return generation_; }
-  // Returns what the member has listed when it last greeted or answered this boot, or nullptr if it hasn't.
+  // Returns the features that the member listed when it last greeted or answered this boot, or nullptr if it
+  // hasn't.
   const Features* features_of(const Member& member) const;
   const PeerBook& book() const { return book_; }
   const LivesMet& lives_met() const { return lives_met_; }
@@ -113,7 +115,7 @@ class ClusterGreetings {
   RefusalLog refusals_{environment_.log, "gossip"};
   uint64_t generation_ = 0;
   uint64_t generation_recorded_ = 0;  // on disk, or on its way there
-  bool doubts_wholeness_ = false;     // the data plane has been told so
+  bool doubts_wholeness_ = false;     // DataPlane::lose_all() has been called
   std::set<NodeId> strangers_;        // not members here, but greeted because they have a later ring
   Time seeds_asked_at_{};
 

@@ -20,7 +20,7 @@ class FitnessAnnouncer {
 
   void on_stopping() { is_stopping_ = true; }
   Fitness present() const;
-  // Brings this node's own state up to date. Returns whether that has changed.
+  // Brings this node's own state up to date. Returns whether the state has changed.
   bool announce(StateGossip& states, const std::vector<NodeId>& others, const ClusterView& view);
 
  private:

@@ -1,10 +1,9 @@
 // Makes sure that no cluster exists before a node founds one.
 //
 // The members of a cluster dial a lost node's address at least every two seconds. The founder listens for
-// them first. With --bootstrap their greeting ends the start. With --bootstrap-expect it holds back the
-// founding, while the founder asks the addresses of --join again and again (gossip/founder_choice.h). A
-// greeting with this node's own name rules the founding out, and the node remembers that in its data
-// directory.
+// them first. With --bootstrap, such a greeting makes the start fail. With --bootstrap-expect, it delays the
+// founding, while the founder keeps asking the addresses of --join (gossip/founder_choice.h). A greeting with
+// this node's own name rules the founding out, and the node remembers that in its data directory.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -25,7 +24,7 @@
 namespace ringkv {
 
 struct FoundingRules {
-  uint32_t nodes_expected = 0;  // Zero: --bootstrap, which asks nobody.
+  uint32_t nodes_expected = 0;  // Zero means --bootstrap, which asks no other node.
   Duration listen_for{};        // for members of an existing cluster
   Duration timeout{};           // for the expected nodes; zero: no limit
 };
@@ -34,21 +33,23 @@ struct FoundingRules {
 bool claims_this_address(const PeerHello& hello, ClusterId own);
 // True if a member of any cluster believes that its fellow member `name` has this address.
 bool greets_as_member(const PeerHello& hello, const std::string& name);
-// Says who has sent such a greeting, and to whom.
+// Returns a text that names the sender of such a greeting and the member that it expects.
 std::string claim_text(const PeerHello& claim);
 
-// The error of a node that has founded a second cluster, or was about to. It says how to rejoin the first.
+// Returns the error for a node that has founded a second cluster, or was about to. The message says how to
+// rejoin the first.
 Status second_cluster_error(const PeerHello& claim, const std::string& own_name, bool has_founded);
 
 class Founder {
  public:
   struct Settings {
-    PeerWelcome self;  // Its cluster is set if it has founded one that was disputed later.
+    PeerWelcome self;  // `self.cluster` is set if this node founded a cluster that was later disputed.
     FoundingRules rules;
     std::vector<Address> seeds;
-    bool was_member = false;  // A member has greeted it by its name before this start.
+    bool was_member = false;  // A member has greeted this node by its name before this start.
   };
-  // An empty address tells the node to found the cluster. Any other is a member's, to join through.
+  // An empty address tells the node to found the cluster. Any other address belongs to a member through which
+  // the node should join.
   using Done = std::function<void(Result<Address>)>;
 
   // `done` is called once, from on_tick. It may destroy this object.
@@ -60,7 +61,7 @@ class Founder {
   void on_tick(Time now);
   Result<PeerWelcome> on_hello(const PeerHello& hello, Time now);
 
-  // What the node answers to those who want to be served.
+  // Returns the reason that the node gives when it refuses a request during the wait.
   std::string why_waiting() const;
 
  private:
@@ -82,7 +83,7 @@ class Founder {
   Time ticked_at_;
   Status refusal_;
   bool was_member_ = settings_.was_member;
-  std::string claim_;  // who has last claimed this address, while that holds back the founding
+  std::string claim_;  // describes the latest claim to this address, while that claim delays the founding
 
   std::vector<SeedAnswer> answers_;
   bool asking_ = false;

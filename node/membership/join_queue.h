@@ -1,9 +1,9 @@
 // The nodes that have asked this member to admit them, in order of arrival.
 //
 // A request stays open for a second at most. The node is then told to wait, and keeps its place as long as it
-// asks again. So a slow agreement never looks like a silent member, and a node that has ended is forgotten.
-//
-// Loop thread.
+// asks again. A slow agreement therefore never looks like an unresponsive member. A node that stops asking is
+// forgotten.
+// All calls happen on the loop thread.
 #pragma once
 
 #include <cstdint>
@@ -25,16 +25,18 @@ class JoinQueue {
     JoinRequest request;
   };
 
-  // Whether the same process has asked before, from the same address and with the same key.
+  // Returns whether the same process has asked before, from the same address and with the same key.
   bool has(const JoinRequest& request) const;
   void add(const JoinRequest& request, Answer answer, Time now);
   void on_tick(Time now);
   bool empty() const { return entries_.empty(); }
 
-  // Whether some node waits, and either none has come for `quiet` or the first has waited for long.
+  // Returns true if a node waits, and either no new node has arrived for `quiet` or the first one has waited
+  // for three seconds.
   bool is_due(Duration quiet, Time now) const;
   std::vector<Asker> undecided() const;
-  // A node whose request is not open gets a refusal when it asks again. The ring tells it any other answer.
+  // Answers the node's open request. If it has none, a refusal is kept until the node asks again. Any other
+  // answer is dropped, because the node learns it from the ring.
   void decide(uint64_t ticket, const JoinAnswer& answer);
 
  private:
@@ -42,7 +44,7 @@ class JoinQueue {
     JoinRequest request;
     Time came_at;
     Time asked_at;
-    Answer answer = nullptr;  // of its open request
+    Answer answer = nullptr;  // null unless the node has an open request
     std::optional<JoinAnswer> refusal = {};
   };
 

@@ -3,9 +3,8 @@
 // A change is chosen before most members learn of it. Waiting for all reachable members lets the caller use a
 // new bucket at any of them at once. Waiting for a majority of the voters covers the remaining members:
 // before one of them says that a bucket does not exist, it asks a majority (roll_call.h), and the two
-// majorities meet.
-//
-// Loop thread.
+// majorities overlap.
+// All calls happen on the loop thread.
 #pragma once
 
 #include <chrono>
@@ -31,7 +30,7 @@ class RingSpread {
   // Calls `done` once: with OK, or with UNKNOWN_OUTCOME if no majority has the ring by the deadline.
   void add(const Electorate& ring, Time now, Time deadline, Done done);
   void on(NodeId from, const EpochHeld& answer);
-  // Call after each of those, and as time passes. `reachable` includes this node.
+  // Call this after each add() or on(), and as time passes. `reachable` includes this node.
   void advance(const std::vector<NodeId>& reachable, Time now, GossipOutbox& outbox);
 
   void fail_all(const Status& why);

@@ -1,4 +1,4 @@
-// The facts about the members and itself that a node reads from its disk when it starts.
+// Loads what a starting node has stored about itself and the other members.
 #pragma once
 
 #include <cstdint>

@@ -2,11 +2,11 @@
 // that ring on disk.
 //
 // Roll calls (roll_call.h) and restored directories (gossip/older_copy.h) rely on this rule: while a majority
-// of the voters of epoch e holds no later ring, epoch e + 2 cannot be chosen. One vote more keeps the rule,
-// because the majorities of the two epochs meet. Several new voters could be a majority by themselves, so
-// they wait here. A node that waits is like one that the ring has not reached, so nothing needs to be stored.
-//
-// Loop thread.
+// of the voters of epoch e holds no later ring, epoch e + 2 cannot be chosen. Adding one voter keeps the
+// rule, because the majorities of the two epochs overlap. Several new voters could be a majority by
+// themselves, so they wait here. A node that waits is like one that the ring has not reached, so nothing
+// needs to be stored.
+// All calls happen on the loop thread.
 #pragma once
 
 #include <optional>
@@ -35,7 +35,7 @@ class VoteGate {
   // Asks the earlier voters that have not answered yet.
   void advance(Time now, GossipOutbox& outbox);
 
-  // The encoded ring that was held back, once it may be adopted.
+  // Returns the encoded ring that was held back, once it may be adopted.
   std::optional<std::string> released() const;
   bool is_idle() const { return !wait_; }
 
@@ -43,7 +43,7 @@ class VoteGate {
   struct Wait {
     RingChosen ring;
     std::set<NodeId> new_voters = {};
-    std::set<NodeId> unheard = {};  // of the earlier voters
+    std::set<NodeId> unheard = {};  // the earlier voters that have not answered
     size_t answers_needed = 0;
     Time ask_at = {};
     bool has_asked = false;

@@ -1,6 +1,6 @@
 // Counts the live keys and their bytes by bucket. The store keeps no such count, so a census reads records.
-// It reads all records of a small store. Of a larger store it reads a sample, and scales that by the exact
-// totals of the leaves.
+// It reads all records of a small store. For a larger store, it reads a sample and scales the result by the
+// exact totals of the leaves.
 #pragma once
 
 #include <cstddef>

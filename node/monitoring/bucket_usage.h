@@ -1,6 +1,6 @@
-// This node's keys, bytes and request rates by bucket, for /metrics and for the statistics from which
-// /v1/usage is made. It takes a census only if the last result is out of date, and either somebody has asked
-// lately or a bucket has a size limit.
+// Reports this node's keys, bytes and request rates by bucket, for /metrics and for the statistics from which
+// /v1/usage is made. It takes a census only if the last result is out of date, and either the figures were
+// requested recently or a bucket has a size limit.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -31,7 +31,7 @@ class BucketUsage {
   // A size limit asks for a census this often.
   static constexpr std::chrono::seconds kLimitsCensusInterval{10};
 
-  // As Life::read_off_loop().
+  // This callback behaves like Life::read_off_loop().
   using ReadStore = std::function<void(std::function<void(Engine&)>, std::function<void()>)>;
 
   BucketUsage(const Clock& clock, const BucketCounts& requests, ReadStore read_store);
@@ -47,7 +47,7 @@ class BucketUsage {
   // serves.
   std::optional<BucketSizes> review_limits(const NodeSight& node);
 
-  // Both show the last census, and ask for a new one.
+  // Both functions report the last census, and ask for a new one.
   void add_metrics(const NodeSight& node, Metrics& metrics);
   void add_statistics(const Life& life, Metrics& metrics);
 
@@ -74,7 +74,7 @@ class BucketUsage {
   std::optional<Counted> last_;
 };
 
-// Whether these statistics come from a release that has BucketUsage.
+// Returns whether these statistics come from a release that has BucketUsage.
 bool has_usage(const Statistics& statistics);
 
 // Gathers the response of /v1/usage.

@@ -14,7 +14,7 @@ namespace ringkv {
 SharedResponse::Gather history_gatherer(const Clock& clock);
 
 // Adds the statistics from which /v1/nodes/NAME learns how this node sees the other members. The node must
-// have a life and a member.
+// have `life` and `member` set.
 void add_peer_statistics(const NodeSight& node, Metrics& metrics);
 // `own_name` is the name of the node that serves the call.
 void serve_node_report(const HttpCallPtr& call, const Clock& clock, const std::string& own_name);

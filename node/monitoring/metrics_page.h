@@ -16,11 +16,11 @@
 
 namespace ringkv {
 
-// What monitoring sees of a node at one moment.
+// The state of a node at one moment, as monitoring sees it.
 struct NodeSight {
   const Identity& identity;
   const Life* life = nullptr;             // nullptr while the store is closed
-  const ClusterMember* member = nullptr;  // nullptr without a life, and after a failed start
+  const ClusterMember* member = nullptr;  // nullptr while the store is closed, and after a failed start
   std::string why_not_ready;              // empty if it is ready
   bool is_out_of_space = false;           // its store is closed because the disk is full
 };
@@ -28,7 +28,7 @@ struct NodeSight {
 class MetricsPage {
  public:
   void on_committed(Duration took) { commit_durations_.add(took); }
-  // Call before a life is destroyed.
+  // Call this before `life` is destroyed.
   void keep_counts_of(const Life& life);
 
   // `lasting` has the statistics of the node's parts that outlive a boot.

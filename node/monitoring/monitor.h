@@ -46,7 +46,7 @@ class Monitor {
   // Adds the figures by bucket and by member to those of `kvctl stats`. The node must be serving.
   void add_statistics(Metrics& metrics);
   HistoryReport history();
-  // Sets the addresses that history() reports. An empty one is a port that is closed.
+  // Sets the addresses that history() reports. An empty address means that the port is closed.
   void set_addresses(std::string http_address, std::string resp_address);
   // Returns the reasons for which /readyz refuses, apart from those of a quorum. It is empty if the node is
   // ready.

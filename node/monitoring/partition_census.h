@@ -1,5 +1,6 @@
-// Counts the partitions that lack copies, from what this node knows without asking anybody. It knows which of
-// its own partitions are still being refilled, and takes those of the members that it reaches for complete.
+// Counts the partitions that lack copies, from what this node knows without asking other nodes. It knows
+// which of its own partitions are still being refilled. It assumes that the copies on reachable members are
+// complete.
 // node/cluster_health.h makes the exact judgement, for which it asks all members.
 #pragma once
 
@@ -17,7 +18,7 @@ class PartitionCensus {
  public:
   struct Counts {
     uint32_t unavailable = 0;       // some bucket can't be read or written there in its scope
-    uint32_t under_replicated = 0;  // fewer than N complete owners are in reach
+    uint32_t under_replicated = 0;  // fewer than N complete owners are reachable
   };
 
   struct Sight {
@@ -32,7 +33,7 @@ class PartitionCensus {
   Counts count(const Sight& sight);
 
  private:
-  std::string ring_digest_;  // empty: there is no result to use again
+  std::string ring_digest_;  // empty: there is no cached result
   ClusterView view_;
   Counts counts_;
 };

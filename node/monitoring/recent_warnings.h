@@ -1,5 +1,5 @@
-// A log that passes every line on to another log, and keeps the latest warnings and errors for the role
-// monitor. That role must not see keys or tokens, so the kept lines lack all quoted text and all tokens.
+// A log that passes every line on to another log, and keeps the latest warnings and errors for the `monitor`
+// role. That role must not see keys or tokens, so the kept lines lack all quoted text and all tokens.
 //
 // Any thread may call it.
 #pragma once

@@ -28,24 +28,25 @@ class RequestHistory {
 
   // Takes a sample if an interval has ended.
   void on_tick(Moment moment);
-  // The report lacks the figures of the disk.
+  // The report leaves the disk figures unset.
   HistoryReport report(Moment moment);
 
  private:
   const RequestCounts& counts_;
-  std::optional<uint64_t> interval_;  // the number of the present one, counted from 1970
+  std::optional<uint64_t> interval_;  // the number of the current interval, counted from 1970
   Time interval_began_at_;
-  HistorySample totals_ = counts_.totals();  // when it began
+  HistorySample totals_ = counts_.totals();  // at the start of the current interval
   std::deque<HistorySample> samples_;
 };
 
 struct MergedHistory {
   std::vector<HistorySample> samples;   // the sums, oldest first
-  uint64_t end_ms = 0;                  // when the last one ended, since 1970
-  std::vector<uint64_t> last_requests;  // each report's share of the last one
+  uint64_t end_ms = 0;                  // when the last sample ended, since 1970
+  std::vector<uint64_t> last_requests;  // each report's share of the last sample
 };
 
-// `asked_at` is when the reports were asked for. The result ends with the last interval that all have ended.
+// `asked_at` is when the reports were asked for. The result ends with the last interval that all reports have
+// completed.
 MergedHistory merge_histories(const std::vector<HistoryReport>& reports, WallMicros asked_at);
 
 // Interpolates within a bucket, as Prometheus does. Returns nothing for a sample without requests.

@@ -1,5 +1,6 @@
-// The rules on who is a peer. The peer port and the links ask here before they believe anything that comes
-// over a connection. While the ring's TLS mode is off, everything is believed.
+// Decides whether the other end of a connection is a peer. The peer port and the links ask this class before
+// they trust anything that comes over a connection. While the ring's TLS mode is off, every connection is
+// trusted.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -20,11 +21,12 @@ namespace ringkv {
 class PeerGuard {
  public:
   struct Settings {
-    // Returns nullptr while the node has no ring. It then stores nothing that a greeting says.
+    // Returns nullptr while the node has no ring. The node then stores nothing from a greeting.
     std::function<const RingDescription*()> ring = [] { return nullptr; };
     std::function<PeerHello()> self = {};
     Audit audit = {};
-    // Of a node that joins with a join token: the root that the token names, and its --tls-domain.
+    // A node that joins with a join token sets these to the root that the token names and to its
+    // --tls-domain.
     std::string join_root = {};
     std::string domain = {};
     bool has_key = false;
@@ -32,34 +34,36 @@ class PeerGuard {
   };
 
   explicit PeerGuard(Settings settings) : settings_(std::move(settings)) {}
-  // The guard of a node that never uses TLS.
+  // Returns the guard for a node that never uses TLS.
   static const PeerGuard& none();
 
   bool demands_proof() const { return secure_ring() != nullptr; }
   bool joins_by_tls() const { return !settings_.join_root.empty() || settings_.secret != nullptr; }
 
-  // Whether this answer to a greeting shows that the cluster has enabled TLS, and the node can follow.
+  // Returns whether this answer to a greeting shows that the cluster has enabled TLS, and the node can
+  // follow.
   bool is_told_to_use_tls(const Status& answer) const;
 
-  // An error is the answer to the greeting. A member that gets FORBIDDEN or NOT_FOUND stops for good, so a
-  // refusal that a later ring or a new certificate may lift is UNAVAILABLE.
+  // The caller sends a returned error as the answer to the greeting. A member that gets FORBIDDEN or
+  // NOT_FOUND stops permanently, so a refusal that a later ring or a new certificate may lift is UNAVAILABLE.
   Status check_greeting(const PeerHello& hello, const Remote& from) const;
-  // Whether an answer on a dialed connection comes from that member. An error is UNAVAILABLE.
+  // Checks that an answer on a dialed connection comes from `node`. An error is UNAVAILABLE.
   Status check_answer(NodeId node, const VerifiedIdentity& proved) const;
-  // The member whose key was proved, or zero.
+  // Returns the member whose key was proved, or zero.
   NodeId proven_node(const VerifiedIdentity& proved) const;
-  // Whether a connection that was accepted under an earlier ring still proves that member.
+  // Returns whether a connection that was accepted under an earlier ring still authenticates `node`.
   bool still_proves(NodeId node, const VerifiedIdentity& proved) const;
-  // Whether a joiner may send its secret to that node. FORBIDDEN: the node belongs to another cluster.
+  // Checks that a joiner may send its secret to the seed. FORBIDDEN means that the seed belongs to another
+  // cluster.
   Status check_seed(const VerifiedIdentity& proved) const;
 
   // ---- The cluster secret (base/security/secret_proof.h)
 
-  // True if this node has the secret and no cluster. It then heeds only answers that prove the secret.
+  // True if this node has the secret and no cluster. It then accepts only answers that prove the secret.
   bool asks_with_secret() const;
   SecretProof secret_proof(ProofRole own_role, const VerifiedIdentity& other) const;
-  // Returns the CA that an asker has proved, or an empty text. For a member, only the CA that issues the
-  // certificates counts.
+  // Returns the CA whose key the asking node has proved to have, or an empty string. If this node is a
+  // member, only the CA that issues the certificates counts.
   std::string authority_proved_by_asker(const VerifiedIdentity& asker, const SecretProof& proof) const;
   // An error is UNAVAILABLE, because the node at that address may yet be replaced by the right one.
   Status check_answer_proves_secret(const VerifiedIdentity& answerer, const SecretProof& proof) const;

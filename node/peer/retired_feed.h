@@ -13,7 +13,7 @@ namespace ringkv {
 
 class RetiredFeed {
  public:
-  // `peer_head` is what the peer's welcome on this connection has said.
+  // `peer_head` is the head of the peer's list of retired boots, from its welcome on this connection.
   explicit RetiredFeed(uint64_t peer_head = 0) : peer_head_(peer_head) {}
 
   // Returns the next batches that the peer may lack, and counts them as sent.

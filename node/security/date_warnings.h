@@ -13,15 +13,16 @@
 
 namespace ringkv {
 
-// About the cluster's own CAs. It also warns a month before the CA expires.
+// Returns the warnings about the cluster's own CAs. It also warns a month before the CA expires.
 std::vector<std::string> ca_date_warnings(const RingSecurity& security, const Keyring& keyring,
                                           uint64_t now_ms);
 
-// Nothing unless a rotation is under way and its new CA is not valid now.
+// Returns nothing unless a rotation is under way and its new CA is not valid now.
 std::optional<std::string> second_ca_fault(const RingSecurity& security, const Keyring& keyring,
                                            uint64_t now_ms);
 
-// About the certificate of the member `name`, and with the operator's PKI also about the CAs above it.
+// Returns the warnings about the certificate of the member `name`. With the operator's PKI, they also cover
+// the CAs above that certificate.
 std::vector<std::string> certificate_date_warnings(const std::string& name, const OwnCertificate& certificate,
                                                    uint64_t now_ms);
 

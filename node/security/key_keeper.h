@@ -1,5 +1,6 @@
 // Keeps a member's keyring in step with the ring. It fetches the keys of the CAs from other members, removes
-// the file join.token when that is void, and tells the ring of a renewed certificate of the operator's PKI.
+// the file join.token when its token is no longer valid, and records in the ring a renewed certificate of the
+// operator's PKI.
 // It lives as long as one boot's data plane and membership.
 //
 // All calls happen on the loop thread.
@@ -31,7 +32,7 @@ class KeyKeeper {
   // empty.
   Status start(const std::string& ca_keys, const TokenSecret& founders_token);
   void on_ring();
-  // Only while the node serves.
+  // Call this only while the node serves.
   void on_tick(Time now);
 
  private:

@@ -1,5 +1,4 @@
-// The security of one node: who may ask it what, who is its peer, its keys, and its audit log. It outlives
-// the node's boots.
+// Holds one node's access control, peer authentication, keys and audit log. It outlives the node's boots.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -57,7 +56,7 @@ class NodeSecurity {
   // ---- One boot
   // Takes the ring of a store that was just opened. An error means that this node must not serve it.
   Status on_opened(const RingDescription& ring);
-  // Takes a later ring, with the same meaning of an error.
+  // Takes a later ring. An error means the same as for on_opened().
   Status on_ring(const RingDescription& ring);
   // The arguments are used until stop_keeping_keys().
   Status start_keeping_keys(Doors& doors, Life& life, ClusterMember& member);
@@ -66,7 +65,8 @@ class NodeSecurity {
   void update_keys();
   void on_tick(Time now, bool takes_requests);
 
-  // Returns the address under which an admitted request to that boot must be answered.
+  // Returns the Requester to which the reply to an admitted request must go. If the request is audited, that
+  // Requester writes the audit entry and passes the reply on.
   Requester audited(Doors& doors, Boot boot, const Caller& caller, const ClientRequest& request,
                     const Requester& requester);
 
@@ -80,7 +80,7 @@ class NodeSecurity {
   PeerGuard guard_;
   std::unique_ptr<KeyKeeper> key_keeper_;
   std::string joined_ca_keys_;  // until the keyring has them
-  TokenSecret founders_token_;  // likewise
+  TokenSecret founders_token_;  // until the keyring has it
 };
 
 }  // namespace ringkv

@@ -18,13 +18,14 @@ struct SecurityCall {
   const RingDescription& ring() const { return member.ring().description(); }
   uint64_t now_ms() const { return member.cluster_time().now_ms(); }
 
-  // Answers with the error and returns true, if there is one.
+  // If `status` is an error, answers the call with it and returns true.
   bool failed(const Status& status) const {
     if (!status.ok()) answer(status);
     return !status.ok();
   }
 
-  // Calls `then` when the reachable members have the new ring. A failure is answered instead.
+  // Calls `then` when the reachable members have the new ring. On a failure, it answers the call with the
+  // error instead.
   void change_ring(RingEdit edit, std::function<void(const SecurityCall&)> then) const {
     if (failed(member.check_voters_reachable())) return;
     member.change_and_spread_ring(std::move(edit), deadline,

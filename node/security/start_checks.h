@@ -1,4 +1,4 @@
-// The security of a new cluster, and whether a starting node's keys fit the cluster that it belongs to.
+// Creates the security settings of a new cluster, and checks that a starting node's keys fit its cluster.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ Result<FoundedSecurity> found_security(Keyring& keyring, const Identity& founder
 // `keyring` may be nullptr. An error is INVALID_ARGUMENT, and says what to do.
 Status check_keyring_fits(const RingDescription& ring, const Identity& self, const Keyring* keyring);
 
-// For Options::require_tls.
+// Implements the check of Options::require_tls.
 Status check_tls_is_required(const RingSecurity& security);
 
 }  // namespace ringkv

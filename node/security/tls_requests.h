@@ -7,7 +7,7 @@
 
 namespace ringkv {
 
-// The certificates that clients must trust. The mode must not be off.
+// Returns the certificates that clients must trust. The mode must not be off.
 std::string ca_bundle_of(const SecurityCall& call);
 
 void show_tls_status(const SecurityCall& call);

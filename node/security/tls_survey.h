@@ -23,11 +23,12 @@ class TlsSurvey {
   TlsSurvey(const Clock& clock, Doors& doors, Life& life, ClusterMember& member, const Keyring* keyring,
             FillOpenUse fill_open_use);
 
-  // What this node tells another member's survey. Its `status` holds only the warnings about this node.
+  // Returns this node's answer to another member's survey. Its `status` holds only the warnings about this
+  // node.
   SecurityReport own_answer() const;
   // Calls `done` once, well before the deadline. Members that were declared lost are left out.
   void run(Time deadline, Done done);
-  // The same, but it waits only for `patience` for the members' answers.
+  // Like run(), but it waits at most `patience` for the members' answers.
   void run_within(Duration patience, Done done);
   // Asks again for up to three seconds, until all members that answer have the keys of the CAs.
   void run_until_keys_have_spread(Time deadline, Done done);

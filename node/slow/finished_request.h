@@ -15,7 +15,8 @@
 namespace ringkv {
 
 struct FinishedRequest {
-  // Only this much is kept of a key, and of the bucket's name, which may be any bytes in a refused request.
+  // Keys and bucket names are truncated to this length. In a refused request, the bucket name may be any
+  // bytes.
   static constexpr size_t kNameBytesMax = 64;
 
   ListenerId door = kNoListener;
@@ -33,7 +34,7 @@ struct FinishedRequest {
   std::string_view last_owner = {};  // a name, or empty
 };
 
-// A false condition is a correct answer. A missing key has the code OK, so NOT_FOUND is a missing bucket.
+// A false condition is not a failure. A missing key has the code OK, so NOT_FOUND is a missing bucket.
 constexpr bool counts_as_failed(StatusCode code) {
   return code != StatusCode::kOk && code != StatusCode::kConditionFailed;
 }

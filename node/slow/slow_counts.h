@@ -28,7 +28,7 @@ class SlowCounts {
  private:
   struct Counter {
     SlowCount count;
-    uint64_t rank = 0;  // It includes the requests of the names that this counter had before.
+    uint64_t rank = 0;  // The request count, including those of names that this counter tracked earlier.
   };
   using Counters = std::vector<Counter>;  // at most 32
 

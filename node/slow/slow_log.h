@@ -1,7 +1,8 @@
 // A node's record of the latest requests that have failed or were slow. It outlives the node's boots.
 //
 // When the record is full, the party with the most entries loses its oldest, so a flood does not hide the
-// requests of others. Entries older than 15 minutes go first, or parties that have long gone would fill it.
+// requests of others. Entries older than 15 minutes are evicted first. Otherwise, parties that are no longer
+// active would fill the record.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -35,7 +36,7 @@ class SlowLog {
   void add(const FinishedRequest& request);
   void on_tick(Time now) { counts_.on_tick(now); }
 
-  // It leaves `members` empty.
+  // The report's `members` field stays empty.
   SlowReport report(const ClientSlowRequests& question) const;
   // Drops the entries, but keeps the counts.
   void clear();
@@ -48,7 +49,7 @@ class SlowLog {
   };
   using Entries = std::list<Entry>;  // oldest first
 
-  // Returns a list of one entry. If the record is full, that is an evicted one, whose memory is used again.
+  // Returns a list of one entry. If the record is full, an entry is evicted and its memory is reused.
   Entries make_room(Time now);
 
   const Clock& clock_;
