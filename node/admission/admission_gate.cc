@@ -9,6 +9,7 @@
 #include "base/requests/atomic_codec.h"
 #include "base/requests/reply_size.h"
 #include "base/text.h"
+#include "node/slow/finished_request.h"
 #include "replication/coordinator/coordinator.h"
 
 namespace ringkv {
@@ -17,7 +18,6 @@ namespace {
 constexpr size_t kBytesOfOnePlace = size_t{16} << 10;
 constexpr size_t kPlacesOfScan = 16;
 constexpr size_t kWaitingOverheadBytes = size_t{2} << 10;
-constexpr size_t kTrackedKeyBytesMax = 64;
 constexpr size_t kSpareEntriesMax = 1024;
 constexpr int kRoundTripsOfRequest = 3;
 // A request needs so many delays to end safely once it is admitted.
@@ -82,7 +82,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
                             size_t bytes) {
     tracked.operation = operation;
     set_text(tracked.bucket, std::string_view(body.bucket).substr(0, kStoredBucketBytesMax));
-    tracked.key = key.substr(0, kTrackedKeyBytesMax);
+    tracked.key = key.substr(0, FinishedRequest::kNameBytesMax);
     tracked.bytes = bytes;
     tracked.weight = 1 + bytes / kBytesOfOnePlace;
     tracked.delay = settings_.queue_delay + kRoundTripsOfRequest * round_trip_for(body.bucket, body.scope);
