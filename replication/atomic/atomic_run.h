@@ -1,5 +1,5 @@
-// One atomic write at its coordinator, through all its attempts. The callbacks of its steps keep it alive. It
-// is part of a core, and does no I/O.
+// Runs one atomic write at its coordinator, through all its attempts. The callbacks of its steps keep it
+// alive. It is part of a core, and does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -29,25 +29,25 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
     uint64_t commits = 0;
   };
 
-  // The coordinator must have checked the put by the present ring.
+  // The coordinator must have checked the put against the current ring.
   AtomicRun(Shared& shared, const Arrival& arrival, ClientPut put);
   ~AtomicRun();
   AtomicRun(const AtomicRun&) = delete;
   AtomicRun& operator=(const AtomicRun&) = delete;
 
-  // Call one of these two, once. They are as in AtomicService.
+  // Call exactly one of these two functions, once. AtomicService describes them.
   void write(StepEvent event);
   void look_for(StepEvent event);
 
   void add_requester(const Requester& requester) { requesters_.push_back(requester); }
-  // The outcome is unknown if the write may be committed.
+  // Answers with an error. The error is UNKNOWN_OUTCOME if the request writes and may have been committed.
   void fail(const Status& why, StepEvent event);
 
  private:
   struct Attempt {
     AtomicAttempt name;
     std::vector<std::optional<Status>> placed;  // the answer for each entry
-    size_t locked = 0;                          // So many of the first entries have their intents.
+    size_t locked = 0;                          // The first `locked` entries have their intents.
     bool is_refused = false;
     bool is_abandoned = false;
   };
@@ -75,12 +75,12 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
   const ClientPut put_;
   const std::vector<EncodedEntry> entries_;
   std::vector<std::string> buckets_;   // the stored name for each entry
-  std::vector<Requester> requesters_;  // It is empty once they have been answered.
+  std::vector<Requester> requesters_;  // empty once the requesters have been answered
   std::vector<EntryOutcome> outcomes_;
   size_t outcome_bytes_ = 0;
   uint32_t failed_attempts_ = 0;
   uint32_t unconfirmed_attempts_ = 0;
-  std::optional<Time> in_doubt_since_;  // It is set while the write may be committed.
+  std::optional<Time> in_doubt_since_;  // set while the write may be committed
 };
 
 }  // namespace ringkv

@@ -1,6 +1,6 @@
-// Atomic writes on one node (docs/internals/atomic.md). It coordinates those of its clients, and settles the
-// intents for which its proposer has waited too long. It is a core, so it does no I/O. All calls happen on
-// the loop thread.
+// Coordinates the atomic writes of this node's clients (docs/internals/atomic.md). This class also settles
+// the intents for which the node's proposer has waited too long. It is a core, so it does no I/O. All calls
+// happen on the loop thread.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +30,7 @@ class AtomicWrites final : public AtomicService, public ProtocolCore {
 
   void tick(Moment moment, MessageOutbox& outbox) override;
   void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
-  // The node is stopping, so a step that fails is not tried again.
+  // Call this when the node is stopping. A step that fails is then not retried.
   void stop_repeating();
 
   void add_to(Metrics& metrics) const;

@@ -1,5 +1,5 @@
 // The stored state of atomic writes: the intents in keys, and the decisions in slots. These functions are
-// pure. The caller gives each version that they return its revision.
+// pure. The caller sets the revision of each returned version.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace ringkv {
 
 // Locks the key for the attempt. `next` is empty if the attempt only reads the key.
 Version with_intent(Version state, const AtomicAttempt& attempt, const std::optional<Version>& next);
-// The version must have an intent.
+// Returns the attempt that has locked the key. The version must have an intent.
 AtomicAttempt intent_holder(const Version& state);
 // Applies or removes the intent. Returns nothing unless it belongs to the step's attempt.
 std::optional<Version> settled_version(const Version& state, const AtomicStep& step);
@@ -23,7 +23,7 @@ std::optional<Version> decided_slot(const Version& slot, const AtomicStep& step,
 bool has_decided(const Version& slot, const AtomicAttempt& attempt);
 bool has_committed(const Version& slot, const AtomicAttempt& attempt);
 
-// Whether a full disk refuses the write that has made this version. `bucket` is a stored name.
+// Returns true if a full disk must refuse the write that produced this version. `bucket` is a stored name.
 bool needs_disk_space(std::string_view bucket, const Version& written);
 
 }  // namespace ringkv

@@ -11,10 +11,11 @@ class IntentWait {
   IntentWait(const AtomicAttempt& holder, Time now)
       : holder_(holder), since_(now), due_at_(now + holder.patience) {}
 
-  // An older attempt waits only briefly. Every cycle of waiting attempts has one, so this ends every
-  // deadlock.
+  // Shortens the wait unless the waiter is younger than the holder. Every cycle of waiting attempts has such
+  // a waiter, so this rule breaks every deadlock.
   void add_waiter(const AtomicAttempt& waiter, Duration round_trip);
-  // Returns true if the holder should be aborted now. That is due again later, in case it fails.
+  // Returns true if the holder should be aborted now. The abort becomes due again a second later, in case it
+  // fails.
   bool take_if_due(Time now);
 
   const AtomicAttempt& holder() const { return holder_; }

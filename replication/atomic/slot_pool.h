@@ -1,4 +1,5 @@
-// The slots of one boot. Each runs one attempt at a time. This class is pure.
+// The slots of one boot. A slot is a register that records whether an attempt has committed. Each slot serves
+// one attempt at a time. This class is pure.
 #pragma once
 
 #include <cstddef>
@@ -19,9 +20,9 @@ class SlotPool {
 
   // Returns the next attempt of a free slot, or nothing if all are busy.
   std::optional<AtomicAttempt> take();
-  // The attempt must be abandoned, or applied to all its keys.
+  // Frees the attempt's slot. The attempt must have been abandoned, or applied to all its keys.
   void give_back(const AtomicAttempt& attempt) { free_.push_back(attempt); }
-  // One of the taken slots may still be needed for its decision, and is never used again.
+  // Drops one taken slot from the pool for good, because an intent may still need its decision.
   void give_up() { --slots_; }
   void give_up_all() { slots_ = free_.size(); }
 
@@ -36,7 +37,7 @@ class SlotPool {
   const Boot boot_;
   uint64_t last_name_ = 0;
   size_t slots_ = 0;
-  std::vector<AtomicAttempt> free_;  // the last attempt of each
+  std::vector<AtomicAttempt> free_;  // the last attempt of each free slot
 };
 
 }  // namespace ringkv

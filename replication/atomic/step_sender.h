@@ -1,5 +1,6 @@
-// Makes the gets and register writes of atomic writes through the coordinator, and calls back with each
-// answer. No callback runs from within the call that takes it. It is part of a core, and does no I/O.
+// Sends the gets and register writes of atomic writes through the coordinator, and calls back with each
+// answer. A callback never runs inside the call that registers it. This class is part of a core, and does no
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -48,12 +49,15 @@ class StepSender {
   };
   void settle(const Settlement& settlement, StepEvent event);
 
-  // Calls back after a random pause that doubles with each failure, and at `latest` if that comes first.
+  // Calls back after a random pause, or at `latest` if that comes first. The longest possible pause doubles
+  // with each failure, up to a limit.
   void pause(uint32_t failures, Time latest, StepEvent event, std::function<void(StepEvent)> then);
-  // Returns a second and four round trips, doubled for each of the first two failures.
+  // Returns the timeout of a step, which is one second plus four round trips. It doubles with each of the
+  // first two failures.
   Duration patience(uint32_t failures) const;
 
-  // The node is stopping. Whoever meets an intent that it leaves behind will settle it.
+  // Call this when the node is stopping. An intent that it leaves behind is settled by the next proposer that
+  // finds it.
   void stop_repeating() { may_repeat_ = false; }
   bool may_repeat() const { return may_repeat_; }
 

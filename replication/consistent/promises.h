@@ -1,6 +1,6 @@
-// The ballots that this node has promised. They stay in memory, and none ever expires. A promise is the
-// highest of its key's slot and its partition's fence. Keys share slots, which can only make a promise higher
-// than it has to be.
+// The ballots that this node has promised. They stay in memory, and none ever expires. The promise for a key
+// is the higher of two ballots: that in the key's hash slot, and the fence of its partition. Keys share
+// slots, which can only make a promise higher than it has to be.
 //
 // One number on disk, the ceiling, stays above all of them. After a restart it is the fence of every
 // partition.
@@ -26,10 +26,10 @@ class Promises {
   Promises(RecordStore& store, RegisterBallot ceiling);
 
   RegisterBallot of(const Place& place) const;
-  // Returns whether the promise would survive a restart already. Otherwise it does so after the next synced
-  // batch.
+  // Returns true if the promise is already durable. Otherwise it becomes durable with the next synced batch.
   bool promise(const Place& place, RegisterBallot ballot);
-  // Promises everything up to the store's highest time, which includes that of each source that was read.
+  // Promises the store's highest time for every key of the partition. That time includes the highest time of
+  // each source that this node has read from.
   void raise_fence(Partition partition);
 
   // Returns a ballot that is at least `room` above all that this node has seen.
@@ -41,7 +41,8 @@ class Promises {
 
   RecordStore& store_;
   RegisterBallot restart_fence_ = 0;
-  std::vector<RegisterBallot> slots_;  // These two stay empty until they are first needed.
+  // The next two vectors stay empty until they are first needed.
+  std::vector<RegisterBallot> slots_;
   std::vector<RegisterBallot> fences_;
   RegisterBallot ceiling_;
   BatchNumber ceiling_batch_ = 0;

@@ -31,7 +31,8 @@ class RegisterAcceptor {
   void on(RegisterStamp stamp, Moment moment, MessageOutbox& outbox);
   void on(RegisterBury bury, Moment moment, MessageOutbox& outbox);
 
-  // An incomplete owner may have forgotten its promises. A future owner has made none that count yet.
+  // An incomplete owner must not vote, because it may have forgotten its promises. A future owner may vote
+  // before the ring is switched, because it has made no promise that counts yet.
   bool may_vote(Partition partition) const;
   // Returns this node's record of the key, unless that is large or needs a read from disk. It may be out of
   // date.

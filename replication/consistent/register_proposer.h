@@ -2,8 +2,8 @@
 // (docs/internals/registers.md).
 //
 // A round serves the requests that have arrived before it proposes, and all are answered once a quorum has
-// voted. A get replaces a round that would change nothing. While the key has an intent, the queue waits. It
-// is a core, and does no I/O.
+// voted. The proposer runs a get instead of a round that would change nothing. While the key has an intent,
+// the queue waits. This class is a core, and does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -32,15 +32,17 @@ namespace ringkv {
 
 class RegisterProposer {
  public:
-  static constexpr size_t kRetirementsMax = 4096;  // No further one begins while so many keys are busy.
+  // No retirement begins while this many keys have a queue.
+  static constexpr size_t kRetirementsMax = 4096;
 
   using OnReturned = std::function<void(const ReturnedPut&, Moment, MessageOutbox&)>;
 
-  // `on_returned` gets the writes of keys that this node has ceased to own, or leaves to a fitter owner.
+  // `on_returned` receives the writes that must be routed again, because this node no longer owns their key
+  // or another owner is fitter to propose.
   RegisterProposer(RequestEnvironment& environment, Promises& promises, const RegisterAcceptor& acceptor,
                    RegisterReads& reads, RegisterStatistics& statistics, OnReturned on_returned);
 
-  // These three are as in RegisterService.
+  // RegisterService describes the next three functions.
   Status check_may_propose(const Place& place, std::string_view key) const;
   void write(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              MessageOutbox& outbox);
@@ -51,7 +53,8 @@ class RegisterProposer {
   void on(const RegisterPromise& promise, Moment moment, MessageOutbox& outbox);
   void on(RegisterStamped stamped, Moment moment, MessageOutbox& outbox);
   void on(const RegisterVote& vote, Moment moment, MessageOutbox& outbox);
-  // Another owner proposes a version. It may show later what has become of a write of this node.
+  // Records which revision another owner's proposal replaces. A later round may need that to tell whether one
+  // of this node's writes took effect.
   void on_rival(const RegisterAccept& accept);
 
   void on_ring(Moment moment, MessageOutbox& outbox);
@@ -64,19 +67,20 @@ class RegisterProposer {
 
  private:
   struct Job {
-    RequestNumber number = 0;           // of a read: the reader's own number
-    std::vector<Requester> requesters;  // of a read: only `forwarded_by` is set
+    RequestNumber number = 0;           // For a read, this is the reader's own number.
+    std::vector<Requester> requesters;  // For a read, only `forwarded_by` is set.
     Time started;
     Time deadline;
     size_t bytes = 0;
-    std::optional<RegisterWrite> write = {};  // It is empty for a read.
-    WriteNotes notes = {};                    // They are empty until the write is stamped.
-    Time stamped_at = {};                     // the first time
-    uint32_t undecided_rounds = 0;            // They could not tell what had become of the write.
-    bool goes_alone = false;                  // A stamp that it shared with other writes was refused.
-    WallMicros began = 0;                     // The queue is in this order. It is 0 for a step that settles.
-    // These three describe the present round, or the get in its place.
-    std::optional<WriteVerdict> verdict = {};  // It is set if the round answers the job.
+    std::optional<RegisterWrite> write = {};  // empty for a read
+    WriteNotes notes = {};                    // empty until the write is stamped
+    Time stamped_at = {};                     // when the write was first stamped
+    uint32_t undecided_rounds = 0;            // rounds that could not tell whether the write took effect
+    bool goes_alone = false;                  // The write needs its own round, as a shared stamp was refused.
+    // The queue is sorted by this time. It is 0 for a step that settles an intent.
+    WallMicros began = 0;
+    // The next three fields describe the current round, or the get that replaces it.
+    std::optional<WriteVerdict> verdict = {};  // set if the round answers the job
     bool has_written = false;
     bool was_queued_before = false;
   };
@@ -84,17 +88,17 @@ class RegisterProposer {
   struct Queue {
     RegisterName name;
     Jobs jobs = {};
-    std::optional<Time> retires_until = {};   // It is set while the round is a retirement, which has no jobs.
-    RequestNumber number = 0;                 // of the round
-    std::optional<RegisterRound> round = {};  // It is empty during a get, and while the queue waits.
+    std::optional<Time> retires_until = {};   // set while the round is a retirement, which has no jobs
+    RequestNumber number = 0;                 // identifies the current round or get
+    std::optional<RegisterRound> round = {};  // empty during a get, and while the queue waits
     size_t round_writes = 0;
-    uint32_t lost_rounds = 0;  // in a row
+    uint32_t lost_rounds = 0;  // consecutive rounds that were lost
     Time retry_at = Time::max();
-    RevisionAncestry replaced_by_rivals = {};           // since the last round was won
-    std::optional<AtomicAttempt> proposed_intent = {};  // in the round's version
+    RevisionAncestry replaced_by_rivals = {};           // rivals' proposals since the last round was won
+    std::optional<AtomicAttempt> proposed_intent = {};  // the holder of the proposed version's intent
     std::optional<IntentWait> wait = {};
   };
-  // The state that verdicts rest on, and the owners that have confirmed it.
+  // The state that the verdicts depend on, and the owners that have confirmed it.
   struct Chosen {
     std::shared_ptr<const std::string> record;
     std::vector<NodeId> owners;
@@ -102,7 +106,7 @@ class RegisterProposer {
 
   void enqueue(RegisterName name, Job job, Moment moment, MessageOutbox& outbox);
   Queue* find(RequestNumber round);
-  // Each of these may end the queue.
+  // Each of the following functions may destroy the queue.
   void serve(Queue& queue, Moment moment, MessageOutbox& outbox);
   void begin_get(Queue& queue, Moment moment, MessageOutbox& outbox);
   void wait_for(const AtomicAttempt& holder, Queue& queue, Moment moment, MessageOutbox& outbox);

@@ -1,4 +1,4 @@
-// The owners of a register by one ring, and which sets of them are a quorum.
+// Lists the owners of a register in one ring, and decides which sets of them are a quorum.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class RegisterQuorum {
   // A quorum is a majority of each write list.
   bool is_reached_by(const std::vector<NodeId>& nodes) const;
 
-  // The owners of both lists. Those of the read list come first.
+  // Returns the owners in both write lists. The owners in the read list come first.
   const std::vector<NodeId>& holders() const { return holders_; }
   std::vector<NodeId> reachable(const RingView& view) const;
   bool is_in_read_list(NodeId node) const;

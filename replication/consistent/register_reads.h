@@ -1,7 +1,8 @@
-// The gets of consistent keys. Any node coordinates them (docs/internals/registers.md).
+// Runs the gets of consistent keys. Any node can coordinate them (docs/internals/registers.md).
 //
 // A get first asks just a quorum. If their answers don't prove a chosen state, it asks all owners, because a
-// write may have been on its way. After that it asks the proposer for a round. It is a core, and does no I/O.
+// write may have been on its way. After that it asks the proposer for a round. This class is a core, and does
+// no I/O.
 #pragma once
 
 #include <cstddef>
@@ -26,14 +27,14 @@ class RegisterReads {
 
   void start(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox);
 
-  // A state that was the key's at some time during a get.
+  // A state that the key had at some moment during a get.
   struct Proof {
-    std::optional<Version> state;  // It is empty if the key has no version.
-    std::vector<NodeId> owners;    // They have answered.
+    std::optional<Version> state;  // empty if the key has no version
+    std::vector<NodeId> owners;    // the owners that have answered
   };
   using OnProof = std::function<void(std::optional<Proof>, Time now, MessageOutbox&)>;
-  // Runs a get for the proposer, which never asks for a round. `done` is called once, possibly from within
-  // this call.
+  // Runs a get for the proposer. Such a get never asks for a round. `done` is called once, possibly from
+  // within this call.
   void prove(const RegisterName& name, Time now, Time deadline, OnProof done, MessageOutbox& outbox);
 
   // Returns false, and leaves the reply alone, if it is not for one of these gets.
@@ -52,9 +53,9 @@ class RegisterReads {
   enum class Stage : uint8_t { kQuorum, kAllOwners, kProposer, kAwaitingRing };
   struct Answer {
     NodeId owner;
-    Hash128 hash;  // It is zero if the owner has no version.
+    Hash128 hash;  // zero if the owner has no version
     bool voted = false;
-    std::optional<Version> version;  // unless the answer is a digest
+    std::optional<Version> version;  // empty if the answer is a digest
   };
   using Asker = std::variant<Requester, OnProof>;
   struct Read {
@@ -63,8 +64,8 @@ class RegisterReads {
     Time started;
     RegisterQuorum quorum;
     Stage stage = Stage::kQuorum;
-    std::vector<NodeId> asked = {};    // for a record in this stage, or for a round
-    std::vector<NodeId> awaited = {};  // once for each unanswered question
+    std::vector<NodeId> asked = {};    // the owners asked in this stage, for a record or a round
+    std::vector<NodeId> awaited = {};  // one entry for each unanswered request
     std::vector<Answer> answers = {};
   };
   using Reads = std::unordered_map<RequestNumber, Read>;
@@ -92,7 +93,7 @@ class RegisterReads {
   RegisterStatistics& statistics_;
   RequestNumbers alarms_;  // Only its alarms are used.
   Reads reads_;
-  NodeId slow_owner_;  // It is asked last until the following time.
+  NodeId slow_owner_;  // This owner is asked last until `slow_until_`.
   Time slow_until_{};
 };
 

@@ -1,5 +1,5 @@
 // One ballot of one key at its proposer. The round asks the owners and counts their promises, and then their
-// votes. It belongs to one epoch. What is proposed is the proposer's decision.
+// votes. It belongs to one epoch. The proposer decides which version the round proposes.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +21,8 @@ class RegisterRound {
 
   void prepare(MessageOutbox& outbox);
   void on(const RegisterPromise& promise, const RetiredBoots* retired);
-  // The version with the highest ballot in the read list, unless that is a tombstone. Call it once, when the
-  // promises suffice.
+  // Returns the version with the highest ballot among the owners in the read list, or nothing if that is a
+  // tombstone. Call it once, after enough owners have promised.
   std::optional<Version> take_found();
 
   // Gives the version its ballot and owner mark, and has this node stamp it by the deadline.
@@ -33,13 +33,14 @@ class RegisterRound {
   void abandon();
 
   void on_view();
-  // Repeats the question if the node has not answered it.
+  // Repeats the request if the node has not answered it.
   void on_link_restored(NodeId node, MessageOutbox& outbox) const;
 
-  // Whether enough owners have answered in this phase, and whether that can still happen.
+  // has_enough() is true once enough owners have agreed in this phase. is_possible() is true while that can
+  // still happen.
   bool has_enough() const { return suffice(agreed_); }
   bool is_possible() const;
-  // An owner has refused for a reason that a later round may overcome.
+  // Returns true if an owner has refused for a reason that a later round may overcome.
   bool was_outbid() const { return was_outbid_; }
   Status failure() const { return quorum_.lacking(name_.key, view_, failures_); }
 
@@ -70,7 +71,7 @@ class RegisterRound {
   OwnerFailures failures_;
   bool was_outbid_ = false;
   std::optional<Version> found_;
-  CausalContext seen_;  // by all owners; only in a retirement
+  CausalContext seen_;  // the joined contexts of all owners; only used in a retirement
   uint64_t found_revision_ = 0;
   RegisterAccept::Descent descent_;
   RegisterStamped stamped_;

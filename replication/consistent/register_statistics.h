@@ -1,4 +1,4 @@
-// What `kvctl stats` shows of consistent buckets. Registers::add_to() describes each counter.
+// The counters that `kvctl stats` shows for consistent buckets. Registers::add_to() describes each counter.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What one write does to the state of a register. These functions are pure.
+// Computes the effect of one write on the state of a register. These functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,8 @@ namespace ringkv {
 // A client's write, decoded and checked.
 struct RegisterWrite {
   ClientPut put;
-  std::optional<uint64_t> if_revision = {};  // from that field or from the context
-  uint64_t expires_at_ms = 0;                // of a plain put
+  std::optional<uint64_t> if_revision = {};  // from the put's `if_revision` or its context
+  uint64_t expires_at_ms = 0;                // used only by a plain put
   uint64_t doubt_ms = 0;                     // as in UpdateMoment
   uint64_t bucket_ttl_ms = 0;
   std::variant<std::monostate, Update, WholeKey> decoded = {};
@@ -40,22 +40,22 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
 // also if the value has expired, so that no clock can revive it. A version with an intent stays as it is.
 Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uint64_t now_ms);
 
-// What the client is told once the state that it depends on has been chosen.
+// The result of a write. The client receives it once the state that it depends on has been chosen.
 struct WriteVerdict {
   Status status = {};
   uint64_t revision = 0;     // as clients see it
-  std::string outcome = {};  // of an update
+  std::string outcome = {};  // set only for an update
 };
 
 struct WriteEffect {
   WriteVerdict verdict;
-  std::optional<Version> next = {};  // It is empty if the write changes nothing.
+  std::optional<Version> next = {};  // empty if the write changes nothing
   bool may_exceed_group = true;
 };
 
 Status check_condition(const RegisterWrite& write, const Version& state);
-// A change gets this revision, which must be above the state's. If the state has an intent, the write must be
-// a step that settles.
+// If the write changes the state, the new version gets `revision`, which must be above the state's revision.
+// If the state has an intent, the write must be a step that settles an intent.
 WriteEffect apply_write(const RegisterWrite& write, const Version& state, uint64_t revision, uint64_t now_ms);
 
 // Returns an encoded record that holds only this version.

@@ -1,5 +1,6 @@
-// Consistent buckets on one node (docs/internals/registers.md). This class owns their parts, and hands each
-// message to the part that it concerns. It is a core, so it does no I/O. All calls happen on the loop thread.
+// Serves consistent buckets on one node (docs/internals/registers.md). This class owns the acceptor, the
+// proposer and the gets, and dispatches each message to them. It is a core, so it does no I/O. All calls
+// happen on the loop thread.
 #pragma once
 
 #include <cstddef>
@@ -69,10 +70,10 @@ class Registers final : public RegisterService, public ProtocolCore {
     return reads_.size() > 0 && reads_.take(reply, moment, outbox);
   }
 
-  // An anti-entropy round has helped to fill the partition.
+  // Call this after an anti-entropy round has helped to fill the partition.
   void raise_fence(Partition partition);
 
-  // Call each of these after the coordinator's own.
+  // Call each of these after the coordinator's function of the same name.
   void set_ring(const Ring&, Moment moment, MessageOutbox& outbox) override;
   void set_view(const ClusterView&, Moment moment, MessageOutbox& outbox) override;
   void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) override;

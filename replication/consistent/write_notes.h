@@ -12,7 +12,7 @@
 
 namespace ringkv {
 
-// For each revision that a rival has proposed, the revision that it replaced.
+// Maps each revision that a rival has proposed to the revision that it replaced.
 using RevisionAncestry = std::map<uint64_t, uint64_t>;
 
 // The rounds that have written something since one write was first stamped.
@@ -20,17 +20,17 @@ class WriteNotes {
  public:
   bool empty() const { return notes_.empty(); }
 
-  // The verdict holds if that round's version takes effect. It is empty if the write had to wait.
+  // The verdict holds if the version with this ballot takes effect. It is empty if the write had to wait.
   void add(RegisterBallot ballot, const std::optional<WriteVerdict>& verdict) {
     notes_.push_back({ballot, verdict});
   }
-  // That round has stamped nothing after all.
+  // Removes the note for this ballot, because its round has stamped nothing after all.
   void withdraw(RegisterBallot ballot);
 
   struct Fate {
     bool is_known = true;
-    std::optional<WriteVerdict> verdict =
-        {};  // Without one, the write is no part of the state, and must be applied again.
+    // Without a verdict, the write is not part of the state, and must be applied again.
+    std::optional<WriteVerdict> verdict = {};
   };
   Fate fate_in(const std::optional<Version>& found, const RevisionAncestry& ancestry) const;
 

@@ -6,7 +6,7 @@
 // 3. Each member closes the batch under the conditions of BootClosing: it adds the mark to the floors of the
 //    partitions that it owns.
 //
-// A core: no I/O, no clock of its own. Loop thread.
+// This class is a core, so it does no I/O and reads no clock. All calls happen on the loop thread.
 #pragma once
 
 #include <cstddef>
@@ -25,30 +25,33 @@ namespace ringkv {
 
 class BootRetirement {
  public:
-  // The shares of a batch's boots are folded only after the next batch. So an empty one follows a larger one.
+  // The shares of a batch's boots are folded only after the next batch. A batch with more boots than this is
+  // therefore always followed by another batch, which may be empty.
   static constexpr size_t kSmallBatchBootsMax = 8;
 
   using Blocking = std::map<Actor, Sweeper::Blocked>;
 
-  // Both are borrowed.
+  // Both arguments must outlive this object.
   BootRetirement(ConvergenceEnvironment& environment, const BootClosing& closing)
       : environment_(environment), closing_(closing) {}
 
-  // Call after the tick of BootClosing. `blocking` names the boots for whose dots records wait.
+  // Call after the tick of BootClosing. `blocking` names the boots whose dots keep the sweeper from erasing
+  // records.
   void tick(Time now, const Blocking& blocking, const BootClosing::LastComplete& last_complete,
             MessageOutbox& outbox);
   void on(const BootsEnded& ended, Time now);
   void on_committed(BatchNumber batch);
 
-  // These two are what the node reports to the others, and are on disk.
+  // The next two functions return the state that the node reports to other members. That state is on disk.
   Mark stored_head() const { return stored_.head; }
   bool has_closed_head() const {
     return stored_.is_closed && stored_.epoch == environment_.view.ring().epoch();
   }
 
-  // A batch is due, and the ring lacks the feature retired-boots.
+  // Returns true if a batch is due and the ring lacks the feature retired-boots.
   bool needs_feature() const { return needs_feature_; }
-  // The ended boots that this node still names one by one. It counts them about once a minute.
+  // Returns the number of ended boots that this node's floors still list individually. The node counts them
+  // about once a minute.
   size_t waiting_boots() const { return named_.size(); }
   // Returns the members that can't be reached, if boots are due to be retired.
   std::vector<NodeId> held_up_by() const;
@@ -59,7 +62,7 @@ class BootRetirement {
     uint64_t epoch = 0;
     Mark head;
     bool is_closed = false;
-    uint64_t mark_commits = 0;  // of the store, when the floors were looked at
+    uint64_t mark_commits = 0;  // the store's count when the floors were last checked
   };
 
   void look_at_floors(MessageOutbox& outbox);
@@ -84,15 +87,16 @@ class BootRetirement {
   BatchNumber staged_in_ = 0;
   Progress stored_;
 
-  uint64_t boots_digest_ = 0;  // for which `named_` was listed
+  uint64_t boots_digest_ = 0;  // the digest of the members' boots when `named_` was built
   Time list_at_{};
-  std::set<Actor> named_;  // ended, and named by floors
+  std::set<Actor> named_;  // the ended boots that floors list
   bool is_blocked_ = false;
-  std::map<Actor, Time> seen_at_;  // of those, and of the ended boots that records wait for
+  // When this node first saw each ended boot that is in `named_` or that blocks the sweeper.
+  std::map<Actor, Time> seen_at_;
   std::optional<Time> report_at_;
   bool needs_feature_ = false;
 
-  std::set<Actor> reported_;  // to this node, for the next batch
+  std::set<Actor> reported_;  // the boots reported to this node for the next batch
   std::optional<Time> append_at_;
 
   struct Agreement {
@@ -100,7 +104,7 @@ class BootRetirement {
     Mark head;
     Time since;
   };
-  std::optional<Agreement> agreement_;  // All members have reported this list.
+  std::optional<Agreement> agreement_;  // set once all members have reported the same list
 };
 
 }  // namespace ringkv

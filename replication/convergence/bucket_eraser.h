@@ -29,7 +29,7 @@ class BucketEraser {
   void on_ring();
   void tick(Moment moment, MessageOutbox& outbox);
   bool is_idle() const { return left_.empty(); }
-  // Both return false if the answer is not for the eraser.
+  // The next two functions return false if the answer is not for the eraser.
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);
   bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
 
@@ -55,14 +55,14 @@ class BucketEraser {
 
   ConvergenceEnvironment& environment_;
 
-  uint64_t drop_epoch_ = 0;  // of the drop that the walk is for
+  uint64_t drop_epoch_ = 0;  // the epoch of the drop that the walk is for
   std::set<Partition> left_;
   Partition saved_ = 0;
   BatchNumber starts_after_ = 0;  // the last batch that may hold records of a dropped bucket
   std::optional<Walk> walk_;
   Time rests_until_{};
 
-  uint64_t erased_ = 0;  // since that drop, in this boot
+  uint64_t erased_ = 0;  // records erased since that drop, in this boot
 };
 
 }  // namespace ringkv

@@ -1,6 +1,7 @@
 // Decides when a node has caught up after its start, for `/readyz?caught_up=true`. The node must have no
-// incomplete partition, and it must have finished a round from each reachable member that shares partitions
-// with it. It then stays caught up until it loses data, whatever happens to the other members or the ring.
+// incomplete partition, and it must have finished an anti-entropy round with each reachable member that
+// shares partitions with it. It then stays caught up until it loses data, whatever happens to the other
+// members or the ring.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -17,7 +18,8 @@ namespace ringkv {
 
 class CatchUp {
  public:
-  // Just after a start, a running member may not count as reachable yet. Every member is awaited this long.
+  // Just after a start, a running member may not count as reachable yet. The node waits this long even for an
+  // unreachable member.
   static constexpr Duration kPatienceWithUnreachable = std::chrono::seconds(3);
   // A member that accepts our connection but doesn't answer may still resolve our host name to an old
   // address.
@@ -33,8 +35,8 @@ class CatchUp {
   // Call after the tick of the rounds. It does nothing once the node has caught up.
   void tick(Time now);
 
-  // Returns what the node waits for, or nothing if it has caught up. A node without periodic rounds takes the
-  // question as a request, and runs rounds until it has caught up.
+  // Returns what the node waits for, or nothing if it has caught up. If periodic anti-entropy is off, this
+  // call also makes the node run rounds until it has caught up.
   std::vector<std::string> ask();
 
  private:

@@ -1,8 +1,8 @@
 // Keeps the hints that other nodes replay to this one within the transfer pace.
 //
-// A hint is written at once, but its acknowledgement waits until the pace has paid for it. Each sender has
-// only a window of unacknowledged hints, so all senders together slow down to the pace, whatever their number
-// and release. The same bytes are charged to anti-entropy, which gets what the hints leave.
+// A hint is written at once, but its acknowledgement waits until the pace allows for the hint's bytes. Each
+// sender has only a window of unacknowledged hints, so all senders together slow down to the pace, whatever
+// their number and release. The same bytes are charged to anti-entropy, which gets what the hints leave.
 //
 // This is a protocol core. All calls happen on the loop thread.
 #pragma once
@@ -20,9 +20,9 @@ namespace ringkv {
 
 class HintPacer {
  public:
-  // This is well below the time after which a sender gives a hint up.
+  // The longest delay is well below a sender's timeout for a hint.
   static constexpr Duration kDelayMax = std::chrono::seconds(1);
-  // Further hints are acknowledged without delay.
+  // While this many acknowledgements are delayed, further hints are acknowledged without delay.
   static constexpr size_t kDelayedMax = 16'384;
 
   // `pace` outlives the pacer.
@@ -37,11 +37,11 @@ class HintPacer {
  private:
   struct Delayed {
     Time due;
-    std::optional<ReplicaPutAck> ack;  // once the hint is on disk
+    std::optional<ReplicaPutAck> ack;  // set once the hint is on disk
   };
 
   TransferPace& pace_;
-  Time paid_at_{};  // when the pace will have paid for all hints so far
+  Time paid_at_{};  // when the pace will have allowed for all hints so far
   std::map<std::pair<NodeId, RequestNumber>, Delayed> delayed_;
 };
 

@@ -3,9 +3,10 @@
 //
 // There are two kinds of evidence. Anti-entropy finds that another owner has writes that this node lacks, or
 // this node holds hints for another one. A time counts from the first evidence until the whole backlog is
-// gone. A difference that nobody has noticed yet does not count, so an idle and equal cluster has no lag.
+// gone. A difference that nobody has noticed yet does not count, so an idle cluster with equal replicas has
+// no lag.
 //
-// A core: no I/O. Loop thread.
+// This class is a core, so it does no I/O. All calls happen on the loop thread.
 #pragma once
 
 #include <map>
@@ -27,7 +28,8 @@ class MissingWrites {
   void on_found(NodeId source, Partition partition, Time now);
   // This node now has everything that `source` had in these partitions.
   void on_pulled(NodeId source, const std::vector<Partition>& partitions);
-  // The time runs on between the partitions of one pull, and stops here if none is left.
+  // Ends the lag behind `source` if no partition is left in its backlog. The lag keeps growing between the
+  // partitions of one pull.
   void on_pull_ended(NodeId source);
   // Forgets the partitions that this node and their source no longer share.
   void set_ring(const Ring& ring, NodeId self);
@@ -36,10 +38,10 @@ class MissingWrites {
   void tick(const RingView& view, bool is_refilling, const HintCounts& hints, Time now);
 
   Duration lag_behind(NodeId source, Time now) const;
-  Duration lag(Time now) const;  // the longest behind any source
+  Duration lag(Time now) const;  // the longest lag behind any source
 
   Duration hint_wait(NodeId intended, Time now) const;
-  // Returns at most kHintWaitsMax, among which is the longest of each site.
+  // Returns at most kHintWaitsMax waits. They include the longest wait of each site.
   std::vector<HintWait> longest_hint_waits(Time now) const;
 
  private:

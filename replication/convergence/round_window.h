@@ -1,6 +1,7 @@
-// What the puller of a round holds in the range of storage keys that it is comparing.
+// The records that the pulling node of an anti-entropy round holds in the range of storage keys that it is
+// comparing.
 //
-// A window begins behind the last key of the window before it, so the windows leave no gap. The first and the
+// A window begins after the last key of the previous window, so the windows leave no gap. The first and the
 // last one reach the edges of their leaves. A window must have all of the puller's records in its range, and
 // no others, because the round erases those that the source doesn't list.
 #pragma once
@@ -33,7 +34,7 @@ class RoundWindow {
   bool is_full(size_t records_max) const;
   // Without this call, the window reaches the end of the leaves.
   void end_with(std::string storage_key) { through_ = std::move(storage_key); }
-  // Begins the next window. The last window is followed by the first one of other leaves.
+  // Begins the next window. After the last window, this begins the first window for another set of leaves.
   void move_on();
 
   const std::string& after() const { return after_; }
@@ -41,7 +42,7 @@ class RoundWindow {
   bool is_first() const { return after_.empty(); }
   bool is_last() const { return through_.empty(); }
   bool is_only() const { return is_first() && is_last(); }
-  // The leaves of the partition that the window touches.
+  // Returns the leaves of the partition that the window touches.
   LeafSet leaves() const;
 
   Records& records() { return records_; }

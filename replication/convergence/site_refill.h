@@ -3,10 +3,11 @@
 //
 // An owner *has the data* of a partition if it is complete, or has finished a round with an owner that had
 // the data. An owner without the data waits for its *neighbours*, which are the partition's other owners in
-// its site. It pulls from a neighbour that has the data. If none has, the first owner pulls from afar. A
-// neighbour that can't be reached or makes no progress is passed over.
+// its site. It pulls from a neighbour that has the data. If none has, the first owner pulls from another
+// site. A neighbour that can't be reached or makes no progress is passed over.
 //
-// This only orders rounds, and no count of rounds relies on it. The class does no I/O and reads no clock.
+// This class only decides the order of rounds. No rule that counts finished rounds relies on it. It does no
+// I/O and reads no clock.
 #pragma once
 
 #include <cstdint>
@@ -27,10 +28,10 @@ std::vector<Partition> partitions_without_data(const RoundDigests& digests);
 class SiteRefill {
  public:
   static constexpr Duration kPollPause = std::chrono::milliseconds(250);
-  // A neighbour is passed over after so many polls without progress, which take 30 s.
+  // A neighbour is passed over after this many polls without progress, which take 30 s.
   static constexpr uint32_t kQuietPollsMax = 120;
 
-  // Both are borrowed.
+  // Both arguments must outlive this object.
   SiteRefill(const RingView& view, const Wholeness& wholeness) : view_(view), wholeness_(wholeness) {}
 
   // Call this when the ring has changed, or this node has lost data.
@@ -38,10 +39,10 @@ class SiteRefill {
 
   // ---- This node
 
-  // These two events must come from a source that has the partition's data.
+  // The next two events must come from a source that has the partition's data.
   void on_record_stored(Partition partition);
   void on_round(Partition partition);
-  // It is always false in a ring with one site.
+  // Always returns false in a ring with one site.
   bool lacks_data(Partition partition) const;
   // Fills in `filled` and `fill_progress`. `incomplete` must be set.
   void report(RoundDigests& digests) const;
@@ -55,8 +56,8 @@ class SiteRefill {
   // Returns the partitions whose data the neighbour has and this node lacks, in order.
   std::vector<Partition> to_pull_from(NodeId neighbour) const;
 
-  // Whether a round with an owner in another site must wait. Without `waits_for_first`, it waits only for a
-  // neighbour that may have the data already.
+  // Returns true if a round with an owner in another site must wait. Without `waits_for_first`, it waits only
+  // for a neighbour that may have the data already.
   bool must_wait(Partition partition, bool waits_for_first);
 
  private:
@@ -73,7 +74,7 @@ class SiteRefill {
 
   const RingView& view_;
   const Wholeness& wholeness_;
-  std::set<Partition> filled_;  // Their data has come since the ring last changed.
+  std::set<Partition> filled_;  // partitions whose data has arrived since the last ring change
   uint64_t progress_ = 0;
   uint64_t progress_at_poll_ = 0;
   std::map<NodeId, Neighbour> neighbours_;

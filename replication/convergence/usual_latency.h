@@ -1,7 +1,7 @@
 // Learns the p99 that client requests have when no transfer runs, separately for each level of load.
 //
-// One figure would not do. After a busy period it would be so high that a transfer could slow a light load
-// down many times over without being noticed.
+// A single figure is not enough. After a busy period it would be so high that a transfer could slow a light
+// load down many times over without being noticed.
 #pragma once
 
 #include <array>

@@ -14,10 +14,11 @@ class AtomicService {
 
   // The coordinator has checked the entries and the operation id. Each request is answered by its deadline.
   virtual void write(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox) = 0;
-  // Answers a repetition that must not run again. It is ok if one of the keys has its operation id.
+  // Answers a retry that must not run again. The answer is OK if one of the keys carries the retry's
+  // operation id.
   virtual void look_for(const Arrival& arrival, const ClientPut& put, MessageOutbox& outbox) = 0;
 
-  // Lets a repetition wait for the write with this number. Returns false if there is no such write.
+  // Lets a retry wait for the write with this number. Returns false if there is no such write.
   virtual bool add_requester(RequestNumber write, const Requester& requester) = 0;
   virtual size_t under_way() const = 0;
 };

@@ -1,5 +1,5 @@
-// How long a put waits for a far owner before a hint is kept for it. The usual delay is too short for such an
-// owner, whose acknowledgements take a round trip and then queue behind the data on the link.
+// Decides how long a put waits for a far owner before a hint is kept for it. The usual delay is too short for
+// such an owner, whose acknowledgements take a round trip and then queue behind the data on the link.
 #pragma once
 
 #include <algorithm>

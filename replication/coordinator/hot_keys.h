@@ -43,11 +43,11 @@ class HotKeys {
     uint64_t writes = 0;
   };
   struct Window {
-    uint64_t number = 0;  // since 1970
+    uint64_t number = 0;  // the number of windows since 1970
     FrequentKeys<Details> keys;
   };
 
-  std::array<Window, 2> windows_;  // for even and for odd numbers
+  std::array<Window, 2> windows_;  // indexed by the window's number modulo 2
 };
 
 }  // namespace ringkv

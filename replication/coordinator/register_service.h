@@ -1,4 +1,5 @@
-// What the coordinator needs of the code that serves consistent buckets (replication/consistent/registers.h).
+// The coordinator's interface to the code that serves consistent buckets
+// (replication/consistent/registers.h).
 #pragma once
 
 #include <cstddef>

@@ -14,9 +14,9 @@ struct ReturnedPut {
   std::vector<Requester> requesters;
   ClientPut put;
   Time deadline;
-  std::vector<NodeId> full =
-      {};                // owners of the present ring that had no room or could not propose, the last one now
-  Status why_full = {};  // as that owner said; OK if the put has returned for another reason
+  // The owners in the current ring that had no room or could not propose. The last one has just refused.
+  std::vector<NodeId> full = {};
+  Status why_full = {};  // the last owner's error; OK if the put has returned for another reason
   bool is_for_typed_value = false;
 };
 

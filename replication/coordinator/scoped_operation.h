@@ -1,5 +1,5 @@
 // An operation id together with the API token that it was sent with. Clients choose their ids themselves, so
-// an id counts only within one token. Otherwise a client could make another's put look like a repetition.
+// an id counts only within one token. Otherwise a client could make another's put look like a retry.
 #pragma once
 
 #include <cstddef>
@@ -17,15 +17,15 @@ struct ScopedOperation {
   ScopedOperation(OperationId operation, uint64_t token_id = 0) : id(operation), api_token(token_id) {}
   ScopedOperation(uint64_t client, uint64_t sequence) : id{client, sequence} {}
 
-  // The id that the put's version carries. A record has no room for the token, so it is mixed into the upper
-  // half of the client's id. Whoever forges such an id must be able to write the very same key, and so gains
-  // nothing.
+  // Returns the id that the put's version carries. A record has no room for the token, so it is mixed into
+  // the upper half of the client's id. A client that forges such an id needs write access to the same key,
+  // and so gains nothing.
   OperationId stored() const { return id ? OperationId{id.client ^ (api_token << 32), id.sequence} : id; }
 
   friend bool operator==(const ScopedOperation&, const ScopedOperation&) = default;
 
   OperationId id;
-  uint64_t api_token = 0;  // its id; zero: none
+  uint64_t api_token = 0;  // the token's id, or zero if there is no token
 };
 
 inline ScopedOperation scoped_operation(const ClientPut& put) { return {put.operation, put.token}; }

@@ -10,15 +10,16 @@ namespace ringkv {
 
 struct StampDraft {
   StampPut stamp;
-  std::optional<StampUpdate> update = {};  // It joins the stamp once the key has been read.
+  std::optional<StampUpdate> update = {};  // added to the stamp once the key has been read
 };
 
 struct StampSetting {
   const Arrival& arrival;
   const BucketDescription& bucket;
   const Place& place;
-  Duration clock_doubt;   // The true time may be so much later, so a ttl counts from then.
-  Durability durability;  // for a write that names none
+  // The true time may be this much later than the wall clock. A ttl counts from that later time.
+  Duration clock_doubt;
+  Durability durability;  // the default for a write that specifies none
   ProgramRunner* programs = nullptr;
 };
 

@@ -11,14 +11,16 @@
 
 namespace ringkv {
 
-// How a request came.
+// The sender and the timing of one request.
 struct Arrival {
   Requester requester;
   Time deadline;
   Time now;
   WallMicros wall_now = 0;
-  size_t backlog_bytes = 0;         // that the store holds for its disk, of requests answered already too
-  bool is_for_typed_value = false;  // A put is routed again, because its key holds a counter, hash or set.
+  // The bytes that wait to be written to disk. They include those of requests that were already answered.
+  size_t backlog_bytes = 0;
+  // True if a put is routed again, because its key holds a counter, hash or set.
+  bool is_for_typed_value = false;
 };
 
 ClientReply refusal(Status status);

@@ -1,5 +1,5 @@
-// The events that a node passes to every protocol core of its data plane. A core overrides those that
-// concern it. Life lists the cores once, and calls them in that order.
+// The events that a node passes to every protocol core of its data plane. A core overrides those that concern
+// it. The class Life (node/data_plane/life.h) lists the cores once, and calls them in that order.
 #pragma once
 
 #include "base/ring/cluster_view.h"

@@ -22,7 +22,7 @@ using RegisterBallot = HybridTime;
 struct RegisterName {
   std::string bucket;  // its stored name
   std::string key;
-  Place place = {};  // It is never sent. The node that receives the message computes it.
+  Place place = {};  // not sent; the receiving node computes it
 };
 
 // ---- Between nodes. The epoch gate covers all three requests.
@@ -39,8 +39,9 @@ struct RegisterPromise {
   uint64_t request = 0;
   NodeId replica;
   Status status;
-  RegisterBallot promised = 0;  // It is set if the owner has refused because of this ballot.
-  // The owner's encoded record, with a context that includes its floor. It is nullptr if there is neither.
+  RegisterBallot promised = 0;  // set if the owner has refused because it promised this ballot
+  // The owner's encoded record, with a context that includes its floor. It is nullptr if the owner has
+  // neither a record nor a floor.
   std::shared_ptr<const std::string> record = {};
 };
 
@@ -91,12 +92,13 @@ struct RegisterStamp {
   RegisterName name;
   uint64_t epoch = 0;
   Version version;
-  CausalContext seen = {};  // It is joined into the record's context.
+  CausalContext seen = {};  // The acceptor joins this into the record's context.
   bool may_exceed_group = false;
   Time deadline = {};
 };
 
-// It leaves before the record is on disk, so that the other owners sync at the same time.
+// The acceptor sends this message before the record is on disk, so that the other owners sync at the same
+// time.
 struct RegisterStamped {
   uint64_t request = 0;
   std::shared_ptr<const std::string> record;

@@ -10,8 +10,10 @@
 namespace ringkv {
 
 struct RequestScope {
-  SiteNumber site = kNoSite;  // Only its owners count. With kNoSite, all do.
-  bool is_buckets = true;     // The bucket's r and w apply. In the other scope, the default is a majority.
+  SiteNumber site = kNoSite;  // Only this site's owners count. With kNoSite, all owners count.
+  // True if this is the bucket's own scope, so that the bucket's r and w apply. In the other scope, the
+  // default is a majority.
+  bool is_buckets = true;
 
   bool is_local() const { return site != kNoSite; }
   // These two return 0 for a majority.
@@ -21,14 +23,14 @@ struct RequestScope {
   friend auto operator<=>(const RequestScope&, const RequestScope&) = default;
 };
 
-// INVALID_ARGUMENT for a local request to a consistent bucket. UNAVAILABLE for a local request that comes
-// from another site's client, or that this node's site doesn't serve.
+// Returns INVALID_ARGUMENT for a local request to a consistent bucket. Returns UNAVAILABLE for a local
+// request that comes from another site's client, or that this node's site doesn't serve.
 Result<RequestScope> scope_of(const RingView& view, const BucketDescription& bucket, const AskedScope& asked);
 
 // The reads before a write, and the read that settles its retry, have the write's own scope.
 RequestScope scope_of_read_for_write(const RingView& view, RequestScope of_write);
 
-// UNAVAILABLE if the scope is local, and its site is joining or leaving.
+// Returns UNAVAILABLE if the scope is local, and its site is joining or leaving.
 Status check_site_serves(const RingView& view, RequestScope scope);
 
 }  // namespace ringkv

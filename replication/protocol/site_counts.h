@@ -11,7 +11,7 @@
 
 namespace ringkv {
 
-// The local quorums of which the counted owners must include one member.
+// The kind of local quorum that the counted owners must overlap.
 enum class LocalQuorums : uint8_t { kWrites, kReads };
 
 // Returns n - q + 1 for a site with n copies, where q is a majority of them, or a local bucket's smaller w or
@@ -24,7 +24,7 @@ uint32_t site_count(const Ring& ring, uint32_t copies, LocalQuorums quorums);
 uint32_t lacking_in_site(const Ring& ring, std::span<const uint16_t> list, SiteNumber site,
                          LocalQuorums quorums, const std::function<bool(NodeId)>& counts);
 
-// True if no site lacks any.
+// Returns true if lacking_in_site() is 0 for every site.
 bool each_site_has_its_count(const Ring& ring, std::span<const uint16_t> list, LocalQuorums quorums,
                              const std::function<bool(NodeId)>& counts);
 

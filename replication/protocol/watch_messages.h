@@ -19,7 +19,7 @@ namespace ringkv {
 // so a collision only causes a needless read.
 struct WatchTopic {
   Token token = 0;
-  uint64_t key = 0;  // zero: all keys that have the token
+  uint64_t key = 0;  // Zero stands for all keys that have the token.
 
   static WatchTopic of_group(Token token) { return {token, 0}; }
   static WatchTopic of_key(Token token, const KeyIdentity& identity) {
@@ -60,13 +60,14 @@ struct Changed {
   bool names_all_keys = false;
 };
 
-// Asks the own node for a get or a scan. The reply must be given to Watches::on_read exactly once.
+// Asks the local node for a get or a scan. The reply must be given to Watches::on_read exactly once.
 struct WatchRead {
   uint64_t query = 0;
   ClientRequest read;
 };
 
-// Goes to the ports of the own node. All of these waits get the same reply, so its values are held once.
+// This message goes to the local node's ports. All of the listed waits get the same reply, so its values are
+// held once.
 struct WatchAnswer {
   std::vector<Requester> requesters;
   ClientReply reply;

@@ -21,7 +21,7 @@ Status check_bucket_room(const BucketSizes& sizes, const RingDescription& ring, 
                          std::string_view key);
 
 // Returns the bytes of the key and its value as an update sees them, or 0 if the key is absent. The stored
-// bytes of a typed value include its history, so even the removal of a field can add to those.
+// bytes of a typed value include its history, so even the removal of a field can increase the stored size.
 uint64_t visible_bytes(std::string_view key, const Record& record, uint64_t now_ms);
 
 }  // namespace ringkv

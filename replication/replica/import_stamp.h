@@ -1,5 +1,5 @@
-// Stamps the siblings of an import. They get new dots: old ones would lie under the floors of the cluster
-// that they came from, and would count as deleted there.
+// Stamps the siblings of an import. The siblings get new dots. Their old dots would lie under the floors of
+// the cluster that they came from, and would count as deleted there.
 #pragma once
 
 #include "replication/protocol/messages.h"
@@ -8,7 +8,7 @@
 namespace ringkv {
 
 // Returns the record that results. The first sibling replaces what the put's context covers, and each further
-// one is later than the one before. It takes one dot from the store for each sibling.
+// one is later than the one before. This function takes one dot from the store for each sibling.
 Record imported_record(const StampPut& put, Record current, RecordStore& store, WallMicros wall_now);
 
 // Returns the encoded state of an imported hash or set, whose entries all get the version's dot and time.

@@ -15,11 +15,12 @@ struct KeyStep {
   Place place;
   std::string key;
   Time deadline;
-  size_t bytes = 0;  // that it holds while it waits
+  size_t bytes = 0;  // the memory that the step holds while it waits
   // If the record is certainly older than this time, its versions are not read.
   HybridTime needs_versions_from = 0;
 
-  // Exactly one of these two is called. The record's context covers its dots and the partition's floor.
+  // The replica calls exactly one of these two functions. The record's context covers its dots and the
+  // partition's floor.
   std::function<void(const RecordHead& newest, Record held, MessageOutbox&)> run = {};
   std::function<void(Status, MessageOutbox&)> refuse = {};
 };

@@ -1,5 +1,6 @@
-// The part of stamping that only an update has: it adds what the other owners hold to the key's newest
-// record, and applies the operations to that. Reads the store's floors and changes nothing.
+// The part of stamping that is specific to updates. It merges the other owners' copies into the key's newest
+// record, and applies the operations to the result. It reads the store's floors and does not change the
+// store.
 #pragma once
 
 #include <optional>
@@ -16,8 +17,8 @@ namespace ringkv {
 Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const RecordStore& store,
                                      WallMicros wall_now);
 
-// For an update that wrote nothing: the record that enough owners must hold before it is answered, or
-// nothing.
+// Call this for an update that wrote nothing. Returns the record that enough owners must hold before the
+// update is answered, or nothing if it can be answered at once.
 std::optional<Record> record_to_confirm(const StampUpdate& update, Record current);
 
 }  // namespace ringkv

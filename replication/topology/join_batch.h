@@ -1,5 +1,5 @@
-// Takes the nodes that ask to join into one next ring. Each node is judged on its own, so one that is refused
-// doesn't keep the others out. The partitions are placed once for all of them. Pure.
+// Admits the nodes that ask to join in a single new ring. Each node is judged on its own, so one that is
+// refused doesn't keep the others out. The partitions are placed once for all of them. This function is pure.
 #pragma once
 
 #include <cstddef>
@@ -17,18 +17,20 @@ inline constexpr size_t kSmallClusterMembers = 7;
 
 struct JoinCandidate {
   Member member;
-  bool plan_only = false;  // it is only listed as waiting for a plan
-  // Wraps the edit that lets it in with the checks of its features and its proof. It may record a key.
+  bool plan_only = false;  // The candidate is only listed as waiting for a plan.
+  // Wraps the edit that admits the candidate, and adds the checks of its features and its proof of identity.
+  // The wrapped edit may record the candidate's key.
   std::function<RingEdit(RingEdit)> guard;
 };
 
 struct JoinBatch {
   RingDescription ring;
-  // One for each candidate. OK means that `ring` lists it. Nothing means that it waits for a later epoch.
+  // Each candidate has one outcome. OK means that `ring` lists the candidate. An empty outcome means that it
+  // waits for a later epoch.
   std::vector<std::optional<Status>> outcomes;
 };
 
-// Earlier candidates come first.
+// Earlier candidates have priority.
 JoinBatch join_batch(const RingDescription& ring, const std::vector<JoinCandidate>& candidates);
 
 }  // namespace ringkv

@@ -1,4 +1,4 @@
-// Records in the ring that a feature is in use (base/ring/features.h). Pure.
+// Records in the ring that a feature is in use (base/ring/features.h). These functions are pure.
 #pragma once
 
 #include <functional>
@@ -17,8 +17,8 @@ using FeaturesOf = std::function<const Features*(const Member&)>;
 // ring, so that they are checked when they ask again.
 RingEdit with_feature(std::string feature, FeaturesOf features_of);
 
-// For a feature that the cluster begins to use by itself. The new epoch would make the commit of a drafted
-// plan fail, so this also refuses while the ring has a plan or is changing.
+// The next two functions are for a feature that the cluster begins to use by itself. The new epoch would make
+// the commit of a drafted plan fail, so they also refuse while the ring has a plan or is changing.
 Status check_unasked_feature(const RingDescription& ring, const std::string& feature,
                              const FeaturesOf& features_of);
 RingEdit with_unasked_feature(std::string feature, FeaturesOf features_of);

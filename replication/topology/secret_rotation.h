@@ -1,5 +1,5 @@
-// The two steps of a rotation in a cluster with a secret. A node decides on each by looking at files, so each
-// edit refuses a ring that has changed since. They are pure, like all edits (ring_edits.h).
+// The two steps of a CA rotation in a cluster with a secret. A node decides on each step by looking at files,
+// so each edit refuses a ring that has changed since then. The edits are pure, like all edits (ring_edits.h).
 #pragma once
 
 #include <string>

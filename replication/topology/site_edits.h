@@ -12,17 +12,19 @@ namespace ringkv {
 // The ring must use kSitesFeature before the result is proposed.
 RingEdit renamed_site(std::string_view name, std::string_view new_name);
 
-// INVALID_ARGUMENT that lists the sites.
+// Returns an INVALID_ARGUMENT that lists the sites.
 Status no_such_site(const RingDescription& ring, std::string_view name);
 
-// Returns the site of a joiner that has given this name, or none. INVALID_ARGUMENT if it has given none, and
-// the ring has several sites.
+// Returns the site of a joining node. `given` is the site that the node has named, or empty. If it is empty,
+// this returns the ring's only site, or INVALID_ARGUMENT if the members and the waiting nodes are in several
+// sites.
 Result<std::string> site_of_joiner(const RingDescription& ring, const std::string& given);
 
-// True if the joiner's site has no copies yet. Once the cluster has data, such a node waits for a plan.
+// Returns true if the joining node's site has no copies yet. Once the cluster has data, such a node waits for
+// a plan.
 bool founds_site(const RingDescription& ring, const Member& joiner);
 
-// INVALID_ARGUMENT if two of the members that stay share a host, but not its rack and site.
+// Returns INVALID_ARGUMENT if two of the members that stay share a host, but not its rack and site.
 Status check_hosts(const std::vector<Member>& members);
 
 }  // namespace ringkv

@@ -13,9 +13,9 @@ namespace ringkv {
 struct SitePlacement {
   std::vector<Member> before;                     // the present members
   std::vector<SiteTable> tables;                  // their tables
-  std::map<std::string, uint32_t> replicas = {};  // of the sites whose copies are to change
-  bool anew =
-      false;  // No data has to move, so a site that changes gets a table that ignores its present one.
+  std::map<std::string, uint32_t> replicas = {};  // the new number of copies, for sites where it changes
+  // True if no data has to move. A site that changes then gets a table that ignores its present one.
+  bool anew = false;
 };
 
 // Returns the tables for the members `after`, of which at least one must stay. A site keeps its table if

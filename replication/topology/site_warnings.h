@@ -17,7 +17,7 @@ struct SiteCopies {
   std::string name;
   uint32_t replicas = 0;
   uint32_t copies = 0;
-  uint32_t hosts = 0;  // of the members that own partitions
+  uint32_t hosts = 0;  // distinct hosts of the members that own partitions
 };
 std::vector<SiteCopies> site_copies(const std::vector<SiteTable>& tables, const std::vector<Member>& members);
 

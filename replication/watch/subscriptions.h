@@ -1,5 +1,6 @@
-// The coordinator's subscriptions. It has one for each topic, however many readers share it. It tells which
-// readers must read again: after a notice, and after each renewal, because a notice may have been lost.
+// Holds the coordinator's subscriptions. There is one for each topic, however many readers share it. This
+// class reports which readers must read again. Readers do so after a notice, and also after each renewal,
+// because a notice may have been lost.
 //
 // It is a core, so it does no I/O. All calls happen on the loop thread.
 #pragma once
@@ -38,31 +39,32 @@ class Subscriptions {
   void add(const WatchTopic& topic, const std::string& stored_bucket, Reader reader, Time now,
            MessageOutbox& outbox);
   void remove(const WatchTopic& topic, Reader reader, Time now, MessageOutbox& outbox);
-  // True once a majority of the owners in the bucket's scope has acknowledged the first Subscribe, or has
-  // failed to.
+  // Returns true once a majority of the owners in the bucket's scope has acknowledged the first Subscribe, or
+  // has failed to.
   bool is_settled(const WatchTopic& topic) const { return topics_.at(topic).is_settled; }
 
-  // These three return the readers that must read again.
+  // The next three functions return the readers that must read again.
   Readers on_ack(NodeId from, const SubscribeAck& ack, Time now);
   Readers on_changed(const Changed& changed) const;
   Readers tick(Time now, MessageOutbox& outbox);
   Time tick_due_at() const { return alarms_.empty() ? Time::max() : alarms_.begin()->first; }
 
-  // These three walk all subscriptions. The renewals follow in the next ticks.
+  // The next three functions walk all subscriptions. The renewals follow in the next ticks.
   void renew_all(Time now);
   void renew_owned_by(NodeId node, Time now);
-  void on_view(Time now);  // Renews those of members that have become reachable or unreachable.
+  // Renews the subscriptions at members that have become reachable or unreachable.
+  void on_view(Time now);
 
  private:
   struct Subscription {
     std::set<Reader> readers;
-    std::string bucket;  // its stored name
+    std::string bucket;  // the bucket's stored name
     uint64_t request = 0;
-    std::optional<Quorum> acks;  // while that request is under way
-    Time due_at;                 // the end of the patience for `acks`, or else the next renewal
+    std::optional<Quorum> acks;  // set while that request is under way
+    Time due_at;                 // the deadline for `acks`, or else the time of the next renewal
     Time alarm;                  // `due_at`, or the end of a subscription without readers
     bool is_settled = false;
-    bool is_spread = false;  // Its renewals don't coincide with those of others that began with it.
+    bool is_spread = false;  // True once its renewals are staggered against those that began with it.
   };
 
   void renew(const WatchTopic& topic, Subscription& subscription, Time now, MessageOutbox& outbox);

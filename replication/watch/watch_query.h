@@ -1,4 +1,4 @@
-// What a watch or a waiting scan reads, and where it subscribes. These functions are pure.
+// Describes what a watch or a waiting scan reads, and where it subscribes. These functions are pure.
 #pragma once
 
 #include <cstddef>
@@ -24,12 +24,12 @@ class WatchQuery {
   // Returns the query whose scan lists the keys of this group watch, whatever its cursor is.
   WatchQuery listing() const;
 
-  // Returns the get or the scan. A scan goes on behind `position`, unless that is empty.
+  // Returns the get or the scan. A scan continues after `position`, unless that is empty.
   ClientRequest::Body read(const std::string& position) const;
 
   // Returns the stored name of the bucket, or nothing if the ring doesn't have the bucket.
   std::optional<std::string> stored_bucket_in(const RingView& view) const;
-  // INVALID_ARGUMENT if the scan doesn't read one group.
+  // Returns INVALID_ARGUMENT if the scan doesn't read one group.
   Result<WatchTopic> topic(const std::string& stored, const RingView& view) const;
 
   // Estimates the work of sending this reply to one client, in bytes.
@@ -38,13 +38,13 @@ class WatchQuery {
 
  private:
   ClientScan scan_;  // A watch sets only the bucket and the site.
-  std::string key_;  // empty: it is a scan
+  std::string key_;  // empty if the query is a scan
   bool watches_group_ = false;
 };
 
-// Returns when to read a key again that expires then. It is Time::max() for 0.
+// Returns when to re-read a key that expires at `expires_at_ms`. Returns Time::max() if that is 0.
 Time time_of_expiry(uint64_t expires_at_ms, Moment moment);
-// Whether the read is worth repeating soon.
+// Returns true if the failure is transient, so that the read is worth retrying soon.
 bool is_passing_failure(const Status& status);
 // Returns the status of a read. An unconfirmed get counts as failed.
 Status status_of_watch_read(const ClientReply& reply);

@@ -1,6 +1,6 @@
 // The coordinator's side of watches and waiting scans (docs/internals/watches.md). It holds the waits of a
-// node's clients. Waits that read the same form a query, and share its reads.
-// The query of a group watch reads from a view of its group (group/group_views.h).
+// node's clients. Waits that read the same data form a query, and share its reads. The query of a group watch
+// reads from a view of its group (group/group_views.h).
 //
 // A wait is answered only by a read that began after the wait arrived. An earlier read could be older than
 // what the client has seen at another node.
@@ -36,9 +36,9 @@ class GroupViews;
 class Watches final : public ProtocolCore {
  public:
   static constexpr size_t kWaitsMax = 10'000;
-  static constexpr size_t kQueryBytesMax = size_t{64} << 20;  // of keys, prefixes and bounds
-  static constexpr size_t kReadsMax = 512;                    // under way; the others queue
-  // The replies of one tick end with the one that reaches this size, as WatchQuery::cost_of() counts it.
+  static constexpr size_t kQueryBytesMax = size_t{64} << 20;  // total size of keys, prefixes and bounds
+  static constexpr size_t kReadsMax = 512;                    // reads under way; further reads are queued
+  // A tick stops sending replies once they reach this total size, as WatchQuery::cost_of() counts it.
   static constexpr size_t kReplyBytesPerTick = size_t{2} << 20;
   // No read begins while the queued replies hold this much.
   static constexpr size_t kQueuedReplyBytesMax = size_t{64} << 20;
@@ -58,8 +58,8 @@ class Watches final : public ProtocolCore {
   void on_ack(NodeId from, const SubscribeAck& ack, Time now, MessageOutbox& outbox);
   void on_changed(const Changed& changed, Time now, MessageOutbox& outbox);
 
-  // Answers the waits with `why`: those whose names lie in [first, last], those that need the feature, or
-  // all.
+  // The next three functions answer waits with `why`. end_named() ends those whose names lie in [first,
+  // last]. end_polling() ends those that need the feature `watch`.
   void end_named(const WaitName& first, const WaitName& last, const Status& why, Time now,
                  MessageOutbox& outbox);
   void end_polling(const Status& why, Time now, MessageOutbox& outbox);
@@ -77,23 +77,23 @@ class Watches final : public ProtocolCore {
     on_link_restored(node, moment, outbox);
   }
 
-  // It looks only at the waits, queries and subscriptions that are due.
+  // A tick looks only at the waits, queries and subscriptions that are due.
   void tick(Moment moment, MessageOutbox& outbox) override;
   Time tick_due_at() const override;
 
   void add_to(Metrics& metrics) const;
 
  private:
-  using Number = uint64_t;  // of a wait or a query; later ones have higher numbers
+  using Number = uint64_t;  // identifies a wait or a query; later ones have higher numbers
   using Numbers = std::vector<Number>;
   using Alarms = std::set<std::pair<Time, Number>>;
 
   struct Wait {
     Requester requester;
     WaitName name;
-    Number query = 0;  // 0: its reply is queued
+    Number query = 0;  // 0 once the wait's reply is queued
     std::string after;
-    Time alarm;  // the end of its wait, and after that its deadline
+    Time alarm;  // first the end of the waiting time, and then the deadline
     Time deadline;
     Time arrived;
   };
@@ -104,20 +104,21 @@ class Watches final : public ProtocolCore {
     WatchQuery asked;
     KeyIdentity identity;
     Duration read_timeout = kRequestTimeoutDefault;
-    std::map<std::string, std::set<Number>> waits = {};  // by cursor, so that a read without news walks none
-    size_t size = 0;                                     // of all those sets
-    std::set<Number> overdue = {};                       // The next read answers these in any case.
+    // The waits are grouped by cursor, so that a read that finds no change visits none of them.
+    std::map<std::string, std::set<Number>> waits = {};
+    size_t size = 0;                // the total number of waits
+    std::set<Number> overdue = {};  // The next read answers these waits, changed or not.
 
-    std::optional<WatchTopic> topic = {};  // once it has subscribed
-    std::string stored_bucket = {};        // of that topic
+    std::optional<WatchTopic> topic = {};  // set once the query has subscribed
+    std::string stored_bucket = {};        // the bucket of that topic
     State state = State::kIdle;
     bool is_stale = true;       // Something may have changed since its last read began.
     bool has_read = false;      // One of its reads has succeeded.
     Number last_covered = 0;    // the last wait that had arrived when its last read began
-    Time read_began = {};       // of that read
-    std::string position = {};  // the cursor of an empty page, behind which a scan goes on
+    Time read_began = {};       // when its last read began
+    std::string position = {};  // the cursor of an empty page; the scan continues after it
     Time alarm = Time::max();   // when it reads again without a notice
-    Time failing_since = {};    // while `failure` is set
+    Time failing_since = {};    // valid while `failure` is set
     Status failure = {};
     Number group_view = 0;  // only for a group watch
 
@@ -128,7 +129,7 @@ class Watches final : public ProtocolCore {
     ClientReply reply;
     size_t bytes = 0;
     bool has_news = false;
-    Numbers waits;  // The last is served first. Some may have ended meanwhile.
+    Numbers waits;  // The last wait is served first. Some may have ended meanwhile.
   };
 
   struct Counts {
@@ -174,8 +175,8 @@ class Watches final : public ProtocolCore {
   std::deque<Number> queued_;
   std::deque<QueuedReply> replies_;
   size_t queued_reply_bytes_ = 0;
-  size_t sent_bytes_ = 0;  // since the last tick began
-  size_t reads_ = 0;       // under way, also of queries that are gone
+  size_t sent_bytes_ = 0;  // reply bytes sent since the last tick began
+  size_t reads_ = 0;       // reads under way, including those of queries that are gone
   size_t query_bytes_ = 0;
   Number last_number_ = 0;
   Counts counts_;

@@ -1,4 +1,4 @@
-// What an export shows of a record. Pure.
+// Converts a record to the form that an export shows. This function is pure.
 #pragma once
 
 #include <cstdint>

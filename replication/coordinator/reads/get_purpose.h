@@ -10,7 +10,7 @@
 
 namespace ringkv {
 
-// A ClientGet.
+// The read serves a ClientGet.
 struct ForClient {
   enum class Shows : uint8_t { kValues, kExistence, kJoinedValue };
 
@@ -20,16 +20,17 @@ struct ForClient {
   std::string seen = {};  // ClientGet::seen, shortened
   bool wants_confirmation = false;
   bool is_for_watch = false;
-  uint64_t shared_read = 0;  // its number in SharedGets, if several gets may wait for it
+  uint64_t shared_read = 0;  // the read's number in SharedGets, if several gets may wait for it
 };
 
-// The answer is the put's receipt, if the record still holds the operation's version.
+// The read serves the retry of a put. The answer is the put's receipt, if the record still holds the
+// operation's version.
 struct ForRetriedPut {
   OperationId operation;
   Boot first_tried;
   uint32_t w = 0;
   uint64_t api_token = 0;
-  std::string outcome = {};  // if the operation is an update
+  std::string outcome = {};  // set if the operation is an update
 };
 
 // An update waits for the record.
@@ -40,7 +41,8 @@ struct ForUpdate {
 // Another core needs the chosen version of a consistent key. The reply's `outcome` is an encoded record.
 struct ForChosenVersion {};
 
-// The next two show an operator what replicas hold, complete or not, and repair nothing.
+// The next two purposes show an operator what the replicas hold, even if their partition is incomplete. Such
+// reads repair nothing.
 struct ForLocalGet {
   NodeId node;
 };

@@ -1,4 +1,4 @@
-// Follows read repairs until their outcome is known, also after their get has been answered, and counts those
+// Tracks read repairs until their outcome is known, also after their get has been answered, and counts those
 // that fail. A repair has failed if its owner refuses it, or hasn't acknowledged it by the get's deadline.
 #pragma once
 
@@ -13,7 +13,7 @@ namespace ringkv {
 
 class RepairWatch {
  public:
-  // The repairs of further gets are sent, but not followed.
+  // The repairs of at most this many gets are tracked. Further repairs are still sent.
   static constexpr size_t kGetsMax = 8'192;
 
   explicit RepairWatch(RequestStatistics& statistics) : statistics_(statistics) {}

@@ -1,4 +1,4 @@
-// Chooses the owners that a scan reads for one partition. This is pure.
+// Chooses the owners that a scan reads for one partition. This function is pure.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,16 @@
 namespace ringkv {
 
 struct ScanOwners {
-  std::vector<NodeId> chosen;  // If they are fewer than `needed`, they are all the usable ones in scope.
-  uint32_t needed = 0;         // r
-  std::string shortfall =
-      {};  // Says why the chosen owners may miss an acknowledged write, if that was asked.
+  std::vector<NodeId> chosen;  // all usable owners in scope, if there are fewer than `needed`
+  uint32_t needed = 0;         // the read quorum
+  // Says why the chosen owners may miss an acknowledged write. It is set only with `all_acknowledged`.
+  std::string shortfall = {};
 
   bool suffice() const { return chosen.size() >= needed; }
 };
 
 struct ScanDemand {
-  const BucketDescription* bucket = nullptr;  // It may be unknown after a forced ring.
+  const BucketDescription* bucket = nullptr;  // null if the bucket is unknown, as after a forced ring
   RequestScope scope;
   bool all_acknowledged = false;  // as in ExportOptions
   bool needs_majority = false;

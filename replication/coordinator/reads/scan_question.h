@@ -1,4 +1,5 @@
-// Checks a client's scan against its bucket, and turns it into the question of a ScanRequest. Pure.
+// Checks a client's scan against its bucket, and turns it into the question of a ScanRequest. These functions
+// are pure.
 #pragma once
 
 #include <string_view>
@@ -12,8 +13,8 @@ namespace ringkv {
 // The caller sets the question's deadline and its list of retired boots.
 Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingView& view);
 
-// INVALID_ARGUMENT unless a scan of this prefix reads one group. The message names `options`, which are the
-// options that need this, and says how to get a bucket or a prefix that fits.
+// Returns INVALID_ARGUMENT unless a scan of this prefix reads one group. The message names `options`, which
+// are the options that require a single group. It also says how to get a bucket or a prefix that fits.
 Status check_reads_one_group(const BucketDescription& bucket, std::string_view prefix,
                              std::string_view options);
 

@@ -19,7 +19,7 @@ namespace ringkv {
 
 class SharedGets {
  public:
-  // If a read takes longer, the next one begins beside it.
+  // If a read takes longer than this, the next read begins without waiting for it.
   static constexpr Duration kPatience = std::chrono::milliseconds(2);
   // A shared read ends at the first deadline of its gets, so a get with less time left reads alone.
   static constexpr Duration kTimeLeftMin = std::chrono::seconds(1);
@@ -38,7 +38,7 @@ class SharedGets {
   // Call it after Gets::fail_all().
   void fail_all(const Status& why, MessageOutbox& outbox);
 
-  // The gets that are held here, less the reads that Gets counts for them.
+  // Returns the number of gets that wait here, minus the shared reads that Gets already counts.
   size_t size() const { return waiters_ - (reads_.size() - ended_.size()); }
 
  private:
@@ -49,7 +49,7 @@ class SharedGets {
     Time arrived;
     Time deadline;
   };
-  // It exists while a read of its topic is under way.
+  // A queue exists while a read of its topic is under way.
   struct Queue {
     GetRequest::Question question;
     uint64_t latest_read = 0;

@@ -1,4 +1,5 @@
-// The keys of a watched group, and what a client with a given cursor lacks of them. This class is pure.
+// Holds the keys of a watched group, and computes which of them a client with a given cursor lacks. This
+// class is pure.
 #pragma once
 
 #include <array>
@@ -18,8 +19,8 @@ namespace ringkv {
 
 // The hash of a slice is the XOR of the first 8 bytes of its keys' watch cursors.
 struct GroupCursor {
-  uint64_t view = 0;       // the id of the state that gave it
-  uint8_t next_slice = 0;  // The last answer was full before this one.
+  uint64_t view = 0;       // the id of the GroupState that issued the cursor
+  uint8_t next_slice = 0;  // If the last answer was full, the next one begins at this slice.
   std::array<uint64_t, kGroupSlices> hashes = {};
 };
 // An empty text is the cursor of a client that has no keys.
@@ -33,8 +34,8 @@ struct GroupAnswer {
 
 class GroupState {
  public:
-  static constexpr size_t kChangesKept = 16;               // by each slice
-  static constexpr size_t kAnswerBytes = size_t{1} << 20;  // An answer then takes no further slice.
+  static constexpr size_t kChangesKept = 16;               // per slice
+  static constexpr size_t kAnswerBytes = size_t{1} << 20;  // An answer of this size takes no further slice.
 
   explicit GroupState(uint64_t id) : id_(id) {}
 
@@ -42,7 +43,8 @@ class GroupState {
   void set(const std::string& key, WatchResult&& result);
   GroupAnswer answer(GroupCursor cursor) const;
 
-  // Notes that a listing has the key. Returns whether it shows the state that is held here.
+  // Records that a listing contains the key. Returns true if the listed state equals the state that is held
+  // here.
   bool confirm(const ScanEntry& listed, uint64_t listing);
   std::vector<std::string> missing_from(uint64_t listing) const;
   std::vector<std::string> expired_by(uint64_t now_ms) const;
@@ -61,7 +63,8 @@ class GroupState {
   struct Slice {
     std::map<std::string, Key> keys;
     uint64_t hash = 0;
-    std::vector<std::pair<uint64_t, std::string>> changes;  // the hash before each, and its key
+    // For each recent change, this holds the slice's hash before the change, and the changed key.
+    std::vector<std::pair<uint64_t, std::string>> changes;
 
     // Adds the entries that a client with this hash lacks. Returns true if they replace its slice.
     bool add_changes_since(uint64_t known, std::vector<ScanEntry>& entries) const;

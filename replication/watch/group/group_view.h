@@ -26,24 +26,25 @@ class GroupView {
   void on_named(std::string_view key);
   void compare() { wants_comparison_ = true; }
   // A wait with another view's cursor needs a comparison that began after it arrived, because its client may
-  // have seen newer states there. This returns nothing until the first of the waits has had one.
+  // have seen newer states there. answer() returns nothing until a comparison that began after the first
+  // wait's arrival has succeeded.
   struct Arrivals {
     Time first;
     Time last;
   };
   std::optional<GroupAnswer> answer(const GroupCursor& cursor, Arrivals arrived);
 
-  // Returns when the next round should begin. That is never while one is under way.
+  // Returns when the next round should begin. The result is Time::max() while a round is under way.
   Time due_at() const;
   // Returns true if the round is a comparison.
   bool begin_round(Moment moment);
   std::optional<ClientRequest::Body> next_read();
   // The key is empty for a page of the listing.
   void on_read(const std::string& key, ClientReply&& reply);
-  // Call this once the round has no read under way, and no next one.
+  // Call this once no read is under way and next_read() returns nothing.
   void end_round(Moment moment);
-  // Drops all keys, and refuses the waits for a while. The answers to the reads that are under way must be
-  // dropped.
+  // Drops all keys. If `why` is an error, the view refuses waits with it for a while. The caller must drop
+  // the answers to the reads that are under way.
   void reset(uint64_t id, const Status& why, Time now);
 
   Status check_size() const;
@@ -56,9 +57,9 @@ class GroupView {
   struct Round {
     Time began;
     bool compares = false;
-    std::optional<std::string> position;  // of the listing, until that is complete
+    std::optional<std::string> position;  // the listing's cursor, until the listing is complete
     std::set<std::string> to_get;
-    size_t live_keys = 0;  // in the listing
+    size_t live_keys = 0;  // the live keys that the listing has shown
     Status failure = {};
   };
 
@@ -68,14 +69,14 @@ class GroupView {
   GroupState state_;
   std::optional<Round> round_;
   size_t reads_ = 0;
-  std::set<std::string> named_;  // for the next round
+  std::set<std::string> named_;  // the keys that the next round must get
   bool wants_comparison_ = true;
   uint64_t comparisons_ = 0;
-  Time compared_at_ = Time::min();  // The last successful comparison began then.
+  Time compared_at_ = Time::min();  // when the last successful comparison began
   Time next_round_at_{};
   Time next_comparison_at_{};
   Time next_expiry_at_ = Time::max();
-  Status failure_;  // of the last round
+  Status failure_;  // the error of the last round or reset, or OK
 };
 
 }  // namespace ringkv

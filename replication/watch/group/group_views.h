@@ -1,5 +1,6 @@
-// The views of the groups that a node's clients watch (docs/internals/watches.md). There is one for each
-// bucket, prefix and site. Its readers are the queries of Watches. It is part of that core, and does no I/O.
+// The views of the groups that a node's clients watch (docs/internals/watches.md). There is one view for each
+// bucket, prefix and site. A view's readers are the queries of Watches. This class is part of that core, and
+// does no I/O.
 #pragma once
 
 #include <chrono>
@@ -27,26 +28,27 @@ class GroupViews {
   static constexpr size_t kViewsMax = 1000;
   static constexpr size_t kBytesMax = size_t{256} << 20;
   static constexpr size_t kReadsMax = 512;  // Beyond this, each view has one read at a time.
-  static constexpr Duration kLingerFor = std::chrono::seconds(30);  // after the last reader
+  // A view outlives its last reader by this time.
+  static constexpr Duration kLingerFor = std::chrono::seconds(30);
 
   GroupViews(const RingView& ring, Subscriptions& subscriptions, Boot boot)
       : ring_(ring), subscriptions_(subscriptions), ids_(boot.value) {}
 
-  // Tells the numbers of views and of their reads from those of queries.
+  // Returns true if the number belongs to a view or to a view's read, and false if it belongs to a query.
   static bool owns(Number number) { return number > kFirstNumber; }
 
   // Returns the number of the group watch's view.
   Result<Number> add(const WatchQuery& query, Number reader, Time now, MessageOutbox& outbox);
   void remove(Number number, Number reader, Time now, MessageOutbox& outbox);
   void forget_unused(Time now, MessageOutbox& outbox);
-  // This is as in GroupView. The cursor must be that of a query which was added.
+  // See GroupView::answer(). The cursor must be that of a query which was added.
   std::optional<GroupAnswer> answer(Number number, const std::string& cursor, GroupView::Arrivals arrived);
 
-  // Notices may have been lost before a subscription was made or renewed.
+  // Schedules a comparison, because notices may have been lost before the subscription was made or renewed.
   void on_subscribed(Number number);
   void on_changed(Number number, const Changed& changed);
   void on_ring(Time now, MessageOutbox& outbox);
-  // These two return the readers of the views whose rounds have ended.
+  // The next two functions return the readers of the views whose rounds have ended.
   Readers on_read(Number read, ClientReply&& reply, Moment moment, MessageOutbox& outbox);
   Readers tick(Moment moment, MessageOutbox& outbox);
   Time tick_due_at() const { return alarms_.empty() ? Time::max() : alarms_.begin()->first; }
@@ -61,7 +63,7 @@ class GroupViews {
     GroupView view;
     std::set<Number> readers = {};
     std::optional<std::string> stored_bucket = {};
-    std::optional<WatchTopic> topic = {};  // once it has subscribed
+    std::optional<WatchTopic> topic = {};  // set once the view has subscribed
     Time ends_at = Time::max();
     Time alarm = Time::max();
   };
