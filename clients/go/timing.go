@@ -42,15 +42,14 @@ func durationText(d time.Duration) string {
 	return strconv.FormatInt(ms, 10) + "ms"
 }
 
-// sleep returns false if the context has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
+// sleep returns early if the context ends.
+func sleep(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-ctx.Done():
 	}
-	return ctx.Err() == nil
 }
 
 // randomBits avoids math/rand, which gives every process the same numbers before Go 1.20.
