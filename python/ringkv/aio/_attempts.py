@@ -23,8 +23,12 @@ def invalid(message: str) -> FailedError:
     return FailedError(Code.INVALID_ARGUMENT, message)
 
 
+def seconds_of(name: str, duration: Duration | None, default: float) -> float:
+    return default if duration is None else milliseconds_of(name, duration) / 1000
+
+
 def timeout_of(timeout: Duration | None) -> float:
-    seconds = _TIMEOUT_SECONDS if timeout is None else milliseconds_of("timeout", timeout) / 1000
+    seconds = seconds_of("timeout", timeout, _TIMEOUT_SECONDS)
     if not seconds:
         raise invalid("the timeout must be longer than 0")
     return seconds

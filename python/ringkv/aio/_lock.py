@@ -9,19 +9,15 @@ import os
 import socket
 from typing import TYPE_CHECKING, Any
 
-from .._arguments import Duration, milliseconds_of, string_of
+from .._arguments import Duration, string_of
 from .._errors import Code, Error, FailedError
 from .._lock import LockLostError
-from ._attempts import invalid, timeout_of
+from ._attempts import invalid, seconds_of, timeout_of
 from ._lease import LATE, Lease, now
 from ._queue import closed_error
 
 if TYPE_CHECKING:
     from ._store import Store
-
-
-def _seconds_of(name: str, duration: Duration | None, default: float) -> float:
-    return default if duration is None else milliseconds_of(name, duration) / 1000
 
 
 class Lock:
@@ -35,13 +31,13 @@ class Lock:
     def __init__(self, store: Store, name: bytes, *, bucket: str | None, lease: Duration | None,
                  wait: Duration | None, owner: str | None, timeout: Duration | None) -> None:
         """Use `Store.lock` to get a lock."""
-        seconds = _seconds_of("lease", lease, 20)
+        seconds = seconds_of("lease", lease, 20)
         holder = string_of("owner", owner or f"pid {os.getpid()} on {socket.gethostname()}")
         if not 1 <= seconds <= 3600:
             raise invalid("a lock's lease must be between 1 s and 1 h")
         if len(holder) > 256:
             raise invalid("a lock's owner must have at most 256 bytes")
-        self._store, self._wait = store, _seconds_of("wait", wait, math.inf)
+        self._store, self._wait = store, seconds_of("wait", wait, math.inf)
         self._new_lease = functools.partial(Lease, store, name, bucket, seconds, holder, timeout_of(timeout))
         self._lease = self._new_lease()
         self._work: asyncio.Task[Any] | None = None  # It takes the lease, and a second one keeps it.
@@ -54,7 +50,7 @@ class Lock:
 
         It raises ConditionFailedError if another holder still has the lock when the wait ends.
         """
-        seconds = _seconds_of("wait", wait, self._wait)
+        seconds = seconds_of("wait", wait, self._wait)
         if self.held or self._is_acquiring:
             raise ValueError("this lock object is already in use; call Store.lock once for each holder")
         self._is_acquiring = True
@@ -129,7 +125,7 @@ class Lock:
 
     async def wait_lost(self, wait: Duration | None = None) -> bool:
         """Returns True as soon as the lock is not held, and False if it still is after `wait`."""
-        end = now() + _seconds_of("wait", wait, math.inf)
+        end = now() + seconds_of("wait", wait, math.inf)
         while self._work and self.held and now() < end:
             await asyncio.wait([self._work], timeout=min(self.remaining, end - now()))
         return not self.held
