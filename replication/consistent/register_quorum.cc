@@ -61,7 +61,7 @@ Status RegisterQuorum::lacking(std::string_view key, const RingView& view,
                                const OwnerFailures& failures) const {
   return unavailable(cat("key ", display_key(key), ": a consistent bucket needs a majority of the owners ",
                          view.names_of(lists_.present),
-                         lists_.next.empty() ? "" : ", and one of the next owners ",
+                         lists_.next.empty() ? "" : ", and a majority of the next owners ",
                          view.names_of(lists_.next), failures.text(view)));
 }
 
