@@ -1,12 +1,17 @@
 """The clients' pages and the benchmark run in projects outside the checkout."""
+import pathlib
+import tempfile
 import unittest
 
 from bench import rates
-from projects import CLIENTS, ROOT, output_of, program_of, project_of
+from projects import CLIENTS, ENVIRONMENT, ROOT, output_of, program_of, project_of
 from pages import code_blocks
 from processes import LONG, NODE_MODULES, Node
 
 PAGES = {"typescript": ("typescript.md", "ts"), "go": ("go.md", "go"), "aio": ("asyncio.md", "python")}
+GETTING_STARTED = ROOT / "docs/getting-started.md"
+# The first Python program uses the blocking module, which is in the same package as ringkv.aio.
+FIRST_PROGRAMS = {"typescript": ("hello.mjs", "js"), "go": ("hello.go", "go"), "aio": ("hello.py", "python")}
 
 
 def example_of(client):
@@ -15,7 +20,28 @@ def example_of(client):
     return ["".join(code_blocks(ROOT / "docs" / name, kind)) for kind in (language, "text")]
 
 
+def run_first_program(client, folder, node):
+    """Saves the client's program from Getting started in `folder`, and runs the page's commands for it."""
+    name, language = FIRST_PROGRAMS[client]
+    source, = code_blocks(GETTING_STARTED, language)
+    (folder / name).write_text(source)
+    script, = (block for block in code_blocks(GETTING_STARTED, "sh") if name in block)
+    script = script.replace("$checkout/build/release/lib/libringkv.so.0", ENVIRONMENT["RINGKV_LIBRARY"])
+    *installation, start = script.splitlines()
+    return output_of("bash", "-ec", "\n".join(["{", *installation, "} >&2", start]), cwd=folder, checkout=str(ROOT),
+                     RINGKV_URL=node.url, RINGKV_NODE=node.address, PYTHONPATH="", RINGKV_LIBRARY="",
+                     npm_config_offline="true", npm_config_cache=str(folder / "cache"))
+
+
 class Programs(unittest.TestCase):
+    def test_the_first_programs_work_with_the_commands_of_getting_started(self):
+        shown, = code_blocks(GETTING_STARTED, "text")
+        for client in CLIENTS:
+            with self.subTest(client), Node(http=True) as node, tempfile.TemporaryDirectory() as parent:
+                folder = pathlib.Path(parent, "hello")
+                folder.mkdir()
+                self.assertEqual(run_first_program(client, folder, node), shown)
+
     def test_each_page_prints_what_it_shows(self):
         for client in CLIENTS:
             with self.subTest(client), Node(http=True) as node:
