@@ -72,6 +72,7 @@ export interface ScanOptions extends CallOptions {
   until?: Bytes;
   reverse?: boolean;
   keysOnly?: boolean;
+  /** The most keys in one request. It doesn't end the scan, which goes on until you leave the loop. */
   pageSize?: number;
   scope?: Scope;
 }
@@ -100,6 +101,6 @@ export interface BucketOptions extends Omit<CallOptions, "bucket"> {
   /** Values expire after so many milliseconds. */
   ttl?: number;
   scope?: Scope;
-  /** Also succeeds if the bucket exists with this conflict rule and separator. */
+  /** Also succeeds if the bucket exists with this conflict rule and separator. Its other settings stay as they are. */
   existOk?: boolean;
 }

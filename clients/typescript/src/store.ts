@@ -100,14 +100,17 @@ export class Store {
     return transact(this.#cluster, this.#call(options), work);
   }
 
-  /** Lists the keys with a prefix. It reads the whole bucket in hash order, unless the prefix names a group. */
+  /**
+   * Lists the keys with a prefix. It reads the whole bucket in hash order, unless the prefix names a group.
+   * To resume a group's scan, pass the last key as `until` in reverse, or else with a zero byte appended as `start`.
+   */
   scan(prefix: Bytes = "", options: ScanOptions = {}): AsyncGenerator<Entry, void> {
     return keys.scan(this.#cluster, this.#call(options), prefix, options);
   }
 
   /**
    * Yields the key's state, and then its changes. It may skip states, but never goes back. After its first answer it
-   * outlasts any outage. End it by leaving the loop, or with `signal` while it waits.
+   * outlasts any outage. End it by leaving the loop, or with `signal`, which makes the loop throw CANCELLED.
    */
   watch(key: Bytes, options: WatchOptions = {}): AsyncGenerator<WatchedEntry, void> {
     return keys.watch(this.#cluster, this.#call(options), bytesOf("key", key), options.after);
