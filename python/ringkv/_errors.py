@@ -72,7 +72,10 @@ class ConditionFailedError(FailedError):
 
 
 class UnknownOutcomeError(Error):
-    """The write may have happened, or may yet happen. Repeat it with `operation_id` to apply it at most once."""
+    """The write may have happened, or may yet happen. Repeat it with `operation_id` to apply it at most once.
+
+    The repetition can raise this error again if the node that took the write has died. Get the key to see.
+    """
 
     __module__ = "ringkv"
 

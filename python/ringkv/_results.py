@@ -40,7 +40,7 @@ class GetResult:
 
 @dataclasses.dataclass(frozen=True)
 class WatchResult(GetResult):
-    """One state of a watched key."""
+    """One state of a watched key. Pass its `cursor` as `after` to a later watch, at any node, to resume there."""
 
     cursor: str = ""  # A watch with after=cursor returns the next state that differs from this one.
 
@@ -102,7 +102,7 @@ class OperationResult:
 
 @dataclasses.dataclass(frozen=True)
 class UpdateResult:
-    """What an update did."""
+    """What an update did. `numbers` has the number of each operation, such as a counter's new value."""
 
     results: list[OperationResult]  # one for each operation
     written: bool  # false if the operations changed nothing

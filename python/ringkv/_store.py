@@ -267,6 +267,8 @@ class Store(Addresses):
              timeout: Duration | None = None) -> Iterator[ScanEntry]:
         """Iterates over the keys that have this prefix. The timeout applies to each page.
 
+        `page_size` is the number of keys fetched at a time, and not a limit. Use itertools.islice to stop early.
+
         If the bucket is ordered and the prefix contains its separator, the keys come in byte order. Otherwise they
         come in hash order, and these options are refused:
 
