@@ -39,6 +39,7 @@ enum class Plant : uint8_t {
   kStaleEpoch,
   kDenyBucketUnasked,
   kAnswerBeforeSpread,
+  kHideOwnRemoval,
   // Large clusters
   kVoteBeforeSpread,
   kVotesForAllJoiners,

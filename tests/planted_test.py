@@ -20,6 +20,7 @@ CAUGHT_BY = {
     "read-uncommitted": ("replication", "Replica.AGetWaitsWhileItsKeyIsBeingWritten"),
     "stale-epoch": ("node", "EpochGate.ARequestOfAnOlderRingIsRefusedWithTheRing"),
     "deny-bucket-unasked": ("simulation", "NewBucket.WorksAtAMemberThatMissedItsCreation"),
+    "hide-own-removal": ("simulation", "CancelledJoin.EndsAtOnceIfTheJoinerCompletesTheCancellation"),
     "answer-before-spread": ("simulation", "NewBucket.IsKnownToEveryReachableMemberWhenItsCreationReturns"),
     "vote-before-spread": ("simulation", "NewVoters.WaitUntilAMajorityOfTheEarlierOnesHasTheirRing"),
     "votes-for-all-joiners": ("simulation", "ManyJoiners.ThatNeverComeUpAreNamedAndCanBeRemoved"),

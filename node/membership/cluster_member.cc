@@ -42,6 +42,14 @@ size_t fewest_copies_in_a_scope(const Ring& ring) {
 
 Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}; }
 
+// Returns the message that announces this chosen ring, if the node is not a member of it.
+std::optional<RingChosen> as_removal_of(NodeId node, const std::string& chosen) {
+  const Result<RingDescription> ring = decode_ring_description(chosen);
+  if (!ring.ok() || ring->find_member(node) != nullptr || planted(Plant::kHideOwnRemoval))
+    return std::nullopt;
+  return RingChosen{ring->lineage, ring->epoch, chosen};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ClusterMember>> ClusterMember::make(Environment& environment, Settings settings,
@@ -670,6 +678,10 @@ void ClusterMember::take_outcome() {
   while (std::optional<EpochRegister::Outcome> outcome = register_.take_outcome()) {
     own_votes_void_ = false;
     if (outcome->status.ok()) {
+      // A node closes its links when it adopts a ring that removes it, so it must tell the others first.
+      if (const std::optional<RingChosen> removal = as_removal_of(self(), outcome->chosen)) {
+        for (const NodeId node : others_) traffic_.send(node, *removal);
+      }
       adopt(outcome->chosen);
       with_outbox([&](GossipOutbox& outbox) {
         for (const NodeId node : others_) outbox.send(node, chosen_ring());

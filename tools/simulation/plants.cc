@@ -64,6 +64,8 @@ constexpr NamedPlant kPlants[] = {
      false},
     {"answer-before-spread", Plant::kAnswerBeforeSpread,
      "a bucket's creation returns before others know of it", false},
+    {"hide-own-removal", Plant::kHideOwnRemoval, "a node that has completed its own removal tells nobody",
+     false},
     {"vote-before-spread", Plant::kVoteBeforeSpread,
      "several new voters take their votes before the earlier voters know of them", false},
     {"votes-for-all-joiners", Plant::kVotesForAllJoiners, "all joiners of one epoch vote at once", false},
