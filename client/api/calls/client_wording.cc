@@ -73,11 +73,13 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
   const std::string name = to_text(OperationName{put.operation, put.first_tried});
   if (why.find(name) != std::string_view::npos)
     return unknown_outcome(std::string(why)).with_operation_id(name);
-  return unknown_outcome(cat(subject_of(request),
-                             put.is_atomic()              ? "the atomic write may have been applied: "
-                             : put.traits().has_results() ? "the update may have been applied: "
-                                                          : "it may have been written: ",
-                             why, "; repeat it with operation id ", name, " to apply it at most once"))
+  const std::string doubt =
+      cat(subject_of(request), put.is_atomic()              ? "the atomic write may have been applied"
+                               : put.traits().has_results() ? "the update may have been applied"
+                                                            : "it may have been written");
+  // A node's own message may already begin with these words.
+  return unknown_outcome(cat(why.starts_with(doubt) ? "" : doubt + ": ", why,
+                             "; repeat it with operation id ", name, " to apply it at most once"))
       .with_operation_id(name);
 }
 
