@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace ringkv {
 
@@ -9,33 +10,41 @@ Partition SlotPool::partition_of(const AtomicAttempt& attempt) const {
   return view_.place(kSlotBucket, attempt.slot_key()).partition;
 }
 
-bool SlotPool::has_majority(const AtomicAttempt& attempt) const {
+SlotPool::Reach SlotPool::reach_of(const AtomicAttempt& attempt) const {
   std::vector<NodeId> owners = view_.owners_of(partition_of(attempt));
   const size_t away = std::erase_if(owners, [this](NodeId owner) { return !view_.is_reachable(owner); });
-  return owners.size() > away;
+  if (away == 0) return Reach::kAll;
+  return owners.size() > away ? Reach::kMajority : Reach::kMinority;
 }
 
 // A commit needs no forwarding if this node is the slot's first owner.
 AtomicAttempt SlotPool::make() {
   constexpr int kNamesTried = 64;
+  constexpr std::pair kIdeal(Reach::kAll, true);
   AtomicAttempt best{boot_, last_name_ + 1};
-  for (int i = 0; i < kNamesTried; ++i) {
+  std::pair best_rank(Reach::kMinority, false);
+  for (int i = 0; i < kNamesTried && best_rank != kIdeal; ++i) {
     const AtomicAttempt candidate{boot_, ++last_name_};
-    if (!has_majority(candidate)) continue;
+    const std::pair rank(reach_of(candidate),
+                         view_.first_owner(partition_of(candidate), kNoSite) == view_.self());
+    if (rank <= best_rank) continue;
     best = candidate;
-    if (view_.first_owner(partition_of(best), kNoSite) == view_.self()) break;
+    best_rank = rank;
   }
   return best;
 }
 
 std::optional<AtomicAttempt> SlotPool::take() {
-  const auto usable = std::find_if(free_.rbegin(), free_.rend(),
-                                   [this](const AtomicAttempt& last) { return has_majority(last); });
-  if (usable != free_.rend()) {
-    std::iter_swap(usable, free_.rbegin());
-  } else if (slots_ < kSlotsMax) {
+  std::optional<Reach> best;  // of the last free slot
+  for (auto slot = free_.rbegin(); slot != free_.rend() && best != Reach::kAll; ++slot) {
+    const Reach reach = reach_of(*slot);
+    if (reach <= best) continue;
+    best = reach;
+    std::iter_swap(slot, free_.rbegin());
+  }
+  if (best != Reach::kAll && slots_ < kSlotsMax) {
     const AtomicAttempt made = make();
-    if (free_.empty() || has_majority(made)) {
+    if (reach_of(made) > best) {
       free_.push_back(made);
       ++slots_;
     }

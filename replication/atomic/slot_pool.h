@@ -29,8 +29,12 @@ class SlotPool {
   size_t size() const { return slots_; }
 
  private:
+  // How many of a slot's owners this node can reach. A bare majority may not be enough, because one of its
+  // owners may still be catching up. The attempt's keys would then stay locked.
+  enum class Reach : uint8_t { kMinority, kMajority, kAll };
+
   Partition partition_of(const AtomicAttempt& attempt) const;
-  bool has_majority(const AtomicAttempt& attempt) const;
+  Reach reach_of(const AtomicAttempt& attempt) const;
   AtomicAttempt make();
 
   const RingView& view_;
