@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 namespace ringkv::simulation {
 namespace {
 
@@ -59,6 +61,41 @@ TEST(Simulation, RangesAndWatchesKeepTheirPromisesWithoutFaults) {
   for (const std::string_view met :
        {sighting::kRangeContinued, sighting::kRangeContextUsed, sighting::kWatchWoken, sighting::kRangeWoken})
     EXPECT_GT(result.sightings.find(met)->second, 0U) << met;
+}
+
+// The first consistent bucket needs every member. Without that bucket, the clients would never begin.
+TEST(Simulation, TakesNoMemberForGoodBeforeTheConsistentBucketExists) {
+  uint64_t runs_with_gone_member = 0;
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
+    SimulationSettings settings{.seed = seed, .nodes = 5, .duration = seconds(10), .consistent = true};
+    settings.faults.gone = std::chrono::milliseconds(2);
+    std::ostringstream trace;
+    settings.trace = &trace;
+
+    const SimulationResult result = simulate(settings);
+
+    expect_kept(seed, result);
+    EXPECT_GT(result.operations, 0U) << "seed " << seed;
+    runs_with_gone_member += trace.str().find("is gone for good") == std::string::npos ? 0 : 1;
+  }
+  EXPECT_GT(runs_with_gone_member, 0U);
+}
+
+// long_links/bursts_test.cc shows why such nodes can't answer all the last reads.
+TEST(Simulation, GivesNoNodeTinyBoundsIfTheLinksAreLong) {
+  for (const uint64_t seed : {7700109, 7700130}) {
+    expect_kept(seed, simulate({.seed = seed,
+                                .duration = seconds(6),
+                                .faults = *faults_from("overload"),
+                                .long_links = true,
+                                .ordered = true,
+                                .consistent = true}));
+  }
+}
+
+// The last gets of the typed keys follow each other, and each takes at least one round trip.
+TEST(Simulation, WaitsForTheLastReadsOverLongLinks) {
+  expect_kept(6, simulate({.seed = 6, .duration = seconds(240), .updates = true, .long_links = true}));
 }
 
 TEST(Simulation, WithoutFaultsNearlyEverythingSucceeds) {

@@ -82,7 +82,7 @@ void Peace::demand() {
   UpdateLoad* const updates = ring_.violation() ? nullptr : ring_.update_load();
   if (updates != nullptr) updates->read_all(any_member(ring_).client_addresses());
   ring_.pass(kLastReads);
-  if (ring_.sites() != nullptr) end_far_reads(scans, updates);
+  if (ring_.has_far_nodes()) end_far_reads(scans, updates);
   if (scans && updates != nullptr) ring_.note(updates->check_all_read());
   if (scans) ring_.note(ring_.cold_keys().verdict());
   if (!ring_.violation()) check_at_rest(converged);
@@ -105,7 +105,7 @@ void Peace::remove_site() {
         "L5", cat("site ", ring_.sites()->layout().fated_site, " can't be removed: ", readiness())});
 }
 
-// These reads follow each other, and each takes a round trip between the sites.
+// These reads follow each other, and each takes a round trip between sites or over a long link.
 void Peace::end_far_reads(bool scans, const UpdateLoad* updates) {
   const auto have_ended = [&] {
     return (!scans || ring_.cold_keys().has_read_all()) && (updates == nullptr || updates->has_read_all());

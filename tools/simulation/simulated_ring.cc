@@ -99,6 +99,8 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   // It lasts as long as its process, into the healed core; where a put that can't succeed there takes up the
   // room of those that must (liveness seed 8639).
   if (settings.mode == Mode::kLiveness) faults_.overload = 0;
+  // A process with tiny bounds could not pass all the last reads over long links in time.
+  if (settings.long_links) faults_.overload = 0;
   common_.partitions = kPartitions[random_.below(std::size(kPartitions))];
   if (random_.one_in(kManyPartitionsOneIn)) common_.partitions = kManyPartitions;
   if (random_.one_in(kHashedOneIn)) common_.placer = PlacerKind::kHashed;

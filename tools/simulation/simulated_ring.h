@@ -77,6 +77,7 @@ class SimulatedRing {
   Time now() const { return events_.now(); }
   uint64_t true_now_ms() const { return SimulatedClock::true_now(world_) / 1000; }
   Duration round_interval() const { return common_.round_interval; }
+  bool has_far_nodes() const { return settings_.sites || settings_.long_links; }
 
   const Nodes& nodes() const { return nodes_; }
   Workload& workload() const { return *workload_; }

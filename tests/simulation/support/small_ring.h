@@ -61,6 +61,7 @@ class SmallRing {
     return *std::move(answer);
   }
 
+  const std::vector<std::unique_ptr<SimulatedNode>>& nodes() const { return nodes_; }
   World& world() { return world_; }
   SimulatedNetwork& network() { return network_; }
   SeededRandom& random() { return random_; }

@@ -44,6 +44,7 @@ class RegisterRun {
   bool awaits_feature() const;
 
   const RegisterLoad& load() const { return load_; }
+  const ClockReadings& clocks() const { return clocks_; }
 
   // Call it after each tick of the nodes.
   void look();
