@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include <sstream>
+#include "tools/simulation/simulated_ring.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -63,22 +63,27 @@ TEST(Simulation, RangesAndWatchesKeepTheirPromisesWithoutFaults) {
     EXPECT_GT(result.sightings.find(met)->second, 0U) << met;
 }
 
-// The first consistent bucket needs every member. Without that bucket, the clients would never begin.
+// The first consistent bucket needs a greeting from every member. Nodes that restart never get one from a
+// member that is gone, so the clients would never begin.
 TEST(Simulation, TakesNoMemberForGoodBeforeTheConsistentBucketExists) {
-  uint64_t runs_with_gone_member = 0;
+  size_t gone_members = 0;
   for (uint64_t seed = 1; seed <= 4; ++seed) {
-    SimulationSettings settings{.seed = seed, .nodes = 5, .duration = seconds(10), .consistent = true};
-    settings.faults.gone = std::chrono::milliseconds(2);
-    std::ostringstream trace;
-    settings.trace = &trace;
+    SimulationSettings settings{.seed = seed, .consistent = true};
+    settings.faults.gone = std::chrono::milliseconds(1);
+    SimulatedRing ring(settings);
+    ring.found();
 
-    const SimulationResult result = simulate(settings);
+    ring.nemesis().strike_members();
+    ring.pass(std::chrono::milliseconds(5));
+    for (const auto& node : ring.nodes()) {
+      if (node->running()) node->kill();
+    }
+    ring.pass(seconds(40));
 
-    expect_kept(seed, result);
-    EXPECT_GT(result.operations, 0U) << "seed " << seed;
-    runs_with_gone_member += trace.str().find("is gone for good") == std::string::npos ? 0 : 1;
+    EXPECT_TRUE(ring.workload().ready()) << "seed " << seed;
+    gone_members += ring.gone().size();
   }
-  EXPECT_GT(runs_with_gone_member, 0U);
+  EXPECT_GT(gone_members, 0U);
 }
 
 // long_links/bursts_test.cc shows why such nodes can't answer all the last reads.
