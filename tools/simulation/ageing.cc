@@ -126,7 +126,10 @@ std::optional<Violation> Ageing::long_floor() const {
 void Ageing::demand_short_floors() {
   if (ring_.violation() || !ring_.gone().empty()) return;
   const Time give_up_at = ring_.now() + kShortFloorsWithin;
-  while (long_floor() && ring_.now() < give_up_at && !ring_.violation()) ring_.pass(std::chrono::seconds(1));
+  while (long_floor() && ring_.now() < give_up_at && !ring_.violation()) {
+    ring_.drop_draft();  // The ring doesn't record the feature retired-boots while a plan is drafted.
+    ring_.pass(std::chrono::seconds(1));
+  }
   ring_.note(long_floor());
   ring_.sightings().saw(sighting::kBatchClosed, batches().closed_by_all);
 }
