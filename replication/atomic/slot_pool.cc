@@ -35,20 +35,26 @@ AtomicAttempt SlotPool::make() {
 }
 
 std::optional<AtomicAttempt> SlotPool::take() {
+  // While a rack is down, every slot may lack an owner. So a search that has failed is not repeated at once.
+  constexpr uint32_t kTakesBetweenSearches = 64;
+  const Reach enough = takes_until_search_ == 0 ? Reach::kAll : Reach::kMajority;
+  if (takes_until_search_ > 0) --takes_until_search_;
   std::optional<Reach> best;  // of the last free slot
-  for (auto slot = free_.rbegin(); slot != free_.rend() && best != Reach::kAll; ++slot) {
+  for (auto slot = free_.rbegin(); slot != free_.rend() && best < enough; ++slot) {
     const Reach reach = reach_of(*slot);
     if (reach <= best) continue;
     best = reach;
     std::iter_swap(slot, free_.rbegin());
   }
-  if (best != Reach::kAll && slots_ < kSlotsMax) {
+  if (best < enough && slots_ < kSlotsMax) {
     const AtomicAttempt made = make();
-    if (reach_of(made) > best) {
+    if (const Reach reach = reach_of(made); reach > best) {
+      best = reach;
       free_.push_back(made);
       ++slots_;
     }
   }
+  if (enough == Reach::kAll && best == Reach::kMajority) takes_until_search_ = kTakesBetweenSearches;
   if (free_.empty()) return std::nullopt;
   AtomicAttempt attempt = free_.back();
   free_.pop_back();

@@ -41,6 +41,7 @@ class SlotPool {
   const Boot boot_;
   uint64_t last_name_ = 0;
   size_t slots_ = 0;
+  uint32_t takes_until_search_ = 0;  // Until then, a slot with a bare majority is good enough.
   std::vector<AtomicAttempt> free_;  // the last attempt of each free slot
 };
 
