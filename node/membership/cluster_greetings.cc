@@ -294,9 +294,10 @@ Duration ClusterGreetings::identify_within(NodeId node) const {
   return kTwinAnswersWithin + 3 * data_plane_.ring_view().round_trip(node);
 }
 
+// A member that refuses this node answers no probes, so its round trip is not known yet.
 void ClusterGreetings::ask_for_generation(NodeId node) {
   introduction_.on_behind(node);
-  links_.identify(links_.address_of(node), node, identify_within(node),
+  links_.identify(links_.address_of(node), node, kIntroduceWithin,
                   [this, alive = alive_, node](const Result<PeerWelcome>& found) {
                     if (!*alive) return;
                     if (found.ok()) return raise_generation(found->generation_known);

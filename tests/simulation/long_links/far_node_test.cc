@@ -144,5 +144,24 @@ TEST(FarNodeWithTls, IsNotDisplacedByACopyOfItsDirectory) {
   EXPECT_TRUE(ring.node(3).serving());
 }
 
+// The members refuse its old start number, so it has to ask for the latest one before it knows any round
+// trip.
+TEST(FarNodeWithTls, RejoinsFromAnOlderCopyOfItsDirectory) {
+  SecureRing ring;
+  for (const char* near : {"n1", "n2"}) ring.network().set_round_trip(near, "n3", kRoundTrip);
+  ring.pass(seconds(10));
+  ring.node(3).kill();
+  const SimulatedNode::DiskCopy copy = ring.node(3).copy_disk();
+  ASSERT_EQ(ring.start(3), Status());
+  ASSERT_TRUE(ring.settles_as({1, 2, 3}));
+  ring.node(3).kill();
+  ring.node(3).put_back(copy);
+
+  ASSERT_EQ(ring.start(3), Status());
+  ring.pass(seconds(20));
+
+  EXPECT_TRUE(ring.settles_as({1, 2, 3}));
+}
+
 }  // namespace
 }  // namespace ringkv::simulation
