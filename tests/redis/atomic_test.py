@@ -1,9 +1,10 @@
 """Commands on several keys of a consistent bucket are atomic. comparison_test.py compares their replies with Redis."""
 import concurrent.futures
+import time
 import unittest
 
 from connections import Connection, Error
-from processes import DONE, LONG, Cluster, Node, wait_joined
+from processes import DONE, LONG, WAIT_S, Cluster, Node, wait_joined
 
 ROUNDS = 100 if LONG else 10
 
@@ -118,14 +119,23 @@ class Atomic(unittest.TestCase):
 
 
 class LargeValues(unittest.TestCase):
+    def last_reply(self, client, *commands):
+        """An atomic write rewrites each large value twice, which a busy machine may not finish in time. The node then
+        says that nothing was written, so the commands can be repeated."""
+        deadline = time.monotonic() + WAIT_S
+        while True:
+            reply = client.pipeline(commands)[-1]
+            if not str(reply).startswith("UNAVAILABLE") or time.monotonic() > deadline:
+                return reply
+
     def test_beyond_16_mib_a_command_runs_key_by_key_or_is_refused(self):
         node = self.enterContext(Node(resp=True))
         self.assertEqual(node.kvctl("bucket", "create", "db3", "--conflict", "consistent").returncode, DONE)
         client, value = self.enterContext(Connection(node.resp_port)), b"v" * (9 << 20)
         self.assertEqual(client.pipeline([["SELECT", 3], ["MSET", "a", value, "b", value]]), ["OK", "OK"])
-        *_, refusal = client.pipeline([["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1], ["EXEC"]])
+        refusal = self.last_reply(client, ["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1], ["EXEC"])
         self.assertRegex(refusal, "^ERR unsupported .*--resp-cross-key")
-        self.assertEqual(client.call("DEL", "a", "b", "c"), 2)
+        self.assertEqual(self.last_reply(client, ["DEL", "a", "b", "c"]), 2)
 
 
 if __name__ == "__main__":
