@@ -11,8 +11,8 @@ class IntentWait {
   IntentWait(const AtomicAttempt& holder, Time now)
       : holder_(holder), since_(now), due_at_(now + holder.patience) {}
 
-  // Shortens the wait unless the waiter is younger than the holder. Every cycle of waiting attempts has such
-  // a waiter, so this rule breaks every deadlock.
+  // Shortens the wait if the waiter is at least as old as the holder. Every cycle of waiting attempts has
+  // such a waiter, so this rule breaks every deadlock.
   void add_waiter(const AtomicAttempt& waiter, Duration round_trip);
   // Returns true if the holder should be aborted now. The abort becomes due again a second later, in case it
   // fails.

@@ -44,7 +44,7 @@ Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uin
 struct WriteVerdict {
   Status status = {};
   uint64_t revision = 0;     // as clients see it
-  std::string outcome = {};  // set only for an update
+  std::string outcome = {};  // an update's results, or kCommittedOutcome if a slot's attempt has committed
 };
 
 struct WriteEffect {
