@@ -13,19 +13,19 @@ FinishedTags::FinishedTags() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLO
 
 FinishedTags::~FinishedTags() { ::close(descriptor_); }
 
-void FinishedTags::push(uint64_t tag) {
+void FinishedTags::push(CallId call) {
   const std::lock_guard lock(mutex_);
-  tags_.push_back(tag);
+  tags_.push_back(call);
   if (tags_.size() == 1) ::eventfd_write(descriptor_, 1);
 }
 
-std::optional<uint64_t> FinishedTags::pop() {
+std::optional<CallId> FinishedTags::pop() {
   const std::lock_guard lock(mutex_);
   if (tags_.empty()) return std::nullopt;
-  const uint64_t tag = tags_.front();
+  const CallId call = tags_.front();
   tags_.pop_front();
   if (eventfd_t count = 0; tags_.empty()) ::eventfd_read(descriptor_, &count);
-  return tag;
+  return call;
 }
 
 void require_answer(const Status& status, const ClosableStore* store) {
@@ -59,10 +59,11 @@ int ringkv_queue_next(ringkv_queue_t* queue, uint64_t* tag, void** result, ringk
   clear_output(result);
   clear_output(error);
   if (!queue || !tag || !result || !error || queue->process.is_inherited()) return 0;
-  while (const std::optional<uint64_t> finished = queue->finished->pop()) {
-    const auto call = queue->calls.extract(*finished);
-    if (!call) continue;  // Memory ran out in its start, after the request was sent.
-    *tag = *finished;
+  while (const std::optional<ringkv::c_api::CallId> finished = queue->finished->pop()) {
+    const auto found = queue->calls.find(finished->tag);
+    if (found == queue->calls.end() || found->second.serial != finished->serial) continue;
+    const auto call = queue->calls.extract(found);
+    *tag = finished->tag;
     const auto take = [&] { *result = call.mapped().take_result(); };
     guarded(error, take, call.mapped().unexpected);
     return 1;

@@ -18,6 +18,13 @@
 
 namespace ringkv::c_api {
 
+// A start that runs out of memory frees its tag, although its request may still be answered. The serial
+// number distinguishes that answer from the answer to a later call with the same tag.
+struct CallId {
+  uint64_t tag = 0;
+  uint64_t serial = 0;
+};
+
 // Queues the tags of finished calls. The descriptor is readable exactly while the queue has a tag. Any thread
 // may use this class.
 class FinishedTags {
@@ -26,13 +33,13 @@ class FinishedTags {
   ~FinishedTags();
 
   int descriptor() const { return descriptor_; }
-  void push(uint64_t tag);
-  std::optional<uint64_t> pop();
+  void push(CallId call);
+  std::optional<CallId> pop();
 
  private:
   const int descriptor_;
   std::mutex mutex_;
-  std::deque<uint64_t> tags_;
+  std::deque<CallId> tags_;
 };
 
 // Like require_ok(), but it throws RINGKV_CLOSED or RINGKV_CANCELLED for a call that was ended in that way.
@@ -44,6 +51,7 @@ struct ringkv_queue_t {
   struct Call {
     std::function<void*()> take_result;  // It throws the call's error.
     ringkv_code_t unexpected;            // as in guarded()
+    uint64_t serial;
     ringkv::WaitHandle wait = {};
   };
 
@@ -52,15 +60,16 @@ struct ringkv_queue_t {
   void start(uint64_t tag, const std::shared_ptr<ringkv::c_api::ClosableStore>& store, const Submit& submit,
              Convert convert, ringkv_code_t unexpected = RINGKV_INTERNAL) {
     const auto result = std::make_shared<std::optional<ringkv::Result<T>>>();
-    const auto done = [result, tag, tags = finished](ringkv::Result<T> answer) {
+    const ringkv::c_api::CallId id{tag, ++last_serial};
+    const auto done = [result, id, tags = finished](ringkv::Result<T> answer) {
       result->emplace(std::move(answer));
-      tags->push(tag);
+      tags->push(id);
     };
     auto take_result = [result, store, convert = std::move(convert)]() -> void* {
       ringkv::c_api::require_answer((*result)->status(), store.get());
       return convert(*std::move(**result));
     };
-    Call& call = add(tag, {std::move(take_result), unexpected});
+    Call& call = add(tag, {std::move(take_result), unexpected, id.serial});
     try {
       if constexpr (std::is_void_v<decltype(submit(done))>) {
         submit(done);
@@ -79,4 +88,5 @@ struct ringkv_queue_t {
   const std::shared_ptr<ringkv::c_api::FinishedTags> finished =
       std::make_shared<ringkv::c_api::FinishedTags>();
   std::map<uint64_t, Call> calls;
+  uint64_t last_serial = 0;
 };
