@@ -28,6 +28,35 @@ await test("bad arguments are named, and write nothing", async () => {
   assert.equal((await db.get("bad")).found, false);
 });
 
+await test("every call refuses an option that it doesn't take", async () => {
+  const key = "misspelled";
+  /** @type {any} */
+  const wrong = { if_revision: 7 };
+  const mirror = await db.mirror("misspelled/");
+  const calls = [
+    () => connect("http://127.0.0.1:7403", wrong), () => db.createBucket(key, wrong), () => db.get(key, wrong),
+    () => db.put(key, "v", wrong), () => db.delete(key, wrong), () => db.increment(key, 1, wrong),
+    () => db.update(key, [Operation.set("v")], wrong), () => db.modify(key, () => "v", wrong),
+    () => db.scan(key, wrong), () => db.watch(key, wrong), () => db.lock(key, wrong),
+    () => db.mirror("misspelled/", wrong), () => mirror.changes({ wait: 0, ...wrong }),
+    () => db.atomic([{ op: "get", key }], wrong), () => db.atomic([{ op: "put", key, value: "v", ...wrong }]),
+    () => db.transact(() => {}, wrong), () => db.transact((tx) => tx.get(key, wrong)),
+    () => db.transact((tx) => tx.put(key, "v", wrong)), () => db.transact((tx) => tx.delete(key, wrong)),
+    () => db.transact((tx) => tx.update(key, [Operation.set("v")], wrong)),
+    () => Operation.set("v", wrong), () => Operation.delete(wrong), () => Operation.expire(1, wrong),
+    () => Operation.hashSet("f", "v", wrong),
+  ];
+  for (const call of calls) {
+    await assert.rejects(async () => call(), /TypeError: unknown option 'if_revision'/, String(call));
+  }
+  mirror.close();
+  // @ts-expect-error An increment sets no expiry.
+  await assert.rejects(db.increment(key, 1, { ttl: 1000 }), /unknown option 'ttl'/);
+  // @ts-expect-error The third argument is not the expiry.
+  await assert.rejects(db.put(key, "v", 1000), /options must be an object/);
+  assert.equal((await db.get(key)).found, false);
+});
+
 await test("text refuses to choose among siblings", async () => {
   const bucket = "typescript-siblings";
   const { context } = await db.get("cart", { bucket, r: 3, scope: "global" });
@@ -128,7 +157,8 @@ async function nodeWith(...refusals) {
   }))}`;
 }
 
-const PATIENT = { timeout: 60_000, lease: 3_600_000 };
+const PATIENT = { timeout: 60_000 };
+const PATIENT_LOCK = { ...PATIENT, lease: 3_600_000 };
 
 await test("a success that comes from no node leaves a write unknown", async () => {
   let requests = 0;
@@ -140,7 +170,7 @@ await test("a success that comes from no node leaves a write unknown", async () 
 
 await test("a lock outlasts a node's full or damaged disk", async () => {
   const url = await nodeWith([500, "CORRUPTION"], [404, "NOT_FOUND"], [507, "OUT_OF_SPACE"]);
-  await (await connect(url).lock("k", PATIENT)).release();
+  await (await connect(url).lock("k", PATIENT_LOCK)).release();
 });
 
 await test("bad certificates end a call only if no node has a good one", async () => {
@@ -149,7 +179,7 @@ await test("bad certificates end a call only if no node has a good one", async (
   const untrusted = `https://${await addressOf(https.createServer({ key: pem, cert: pem }))}`;
   await connect([await nodeWith([429, "OVERLOADED"], [429, "OVERLOADED"]), untrusted]).put("k", "v", PATIENT);
   const signal = AbortSignal.timeout(PATIENT.timeout);
-  await assert.rejects(connect(untrusted).lock("k", { ...PATIENT, signal }), /certificate/);
+  await assert.rejects(connect(untrusted).lock("k", { ...PATIENT_LOCK, signal }), /certificate/);
 });
 
 await db.close();

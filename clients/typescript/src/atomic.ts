@@ -3,6 +3,7 @@ import type { Cluster } from "./cluster";
 import { base64, type Bytes, condition, duration, optional } from "./encoding";
 import type { Request } from "./endpoint";
 import type { Operation } from "./operations";
+import { checkOptions } from "./option-names";
 import { Entry, type EntryJson, type OperationResults, operationResultsOf, type UpdateJson } from "./results";
 
 export interface EntryOptions {
@@ -34,6 +35,11 @@ interface AtomicJson {
 }
 
 function jsonOf(entry: AtomicEntry) {
+  checkOptions(entry, {
+    op: true, key: true, bucket: true, ifRevision: true,
+    ...(entry.op === "put" && { value: true, ttl: true }),
+    ...(entry.op === "update" && { operations: true, keepGoing: true }),
+  });
   return {
     op: entry.op,
     bucket: entry.bucket,

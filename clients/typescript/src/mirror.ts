@@ -4,6 +4,7 @@ import { type Cluster, POLL_MS } from "./cluster";
 import { base64, type Bytes, fromBase64, inRange } from "./encoding";
 import type { Request } from "./endpoint";
 import { FailedError } from "./errors";
+import { checkOptions } from "./option-names";
 import { Entry, type EntryJson } from "./results";
 
 const RETRY_MS = 1000;
@@ -87,7 +88,8 @@ export class Mirror implements Iterable<Entry> {
    * Waits for the keys that have changed or gone since the last call, or since the opening. Only one caller gets each
    * change. The result is empty if `wait` ms have passed. The call outlasts an outage, but not close().
    */
-  async changes({ wait = Infinity, signal }: { wait?: number; signal?: AbortSignal } = {}): Promise<Buffer[]> {
+  async changes(options: { wait?: number; signal?: AbortSignal } = {}): Promise<Buffer[]> {
+    const { wait = Infinity, signal } = checkOptions(options, { wait: true, signal: true });
     const call = (signal ? this.#call.withSignal(signal) : this.#call).next(inRange("wait", wait, 0));
     while (this.#unreported.size === 0 && call.left > 0 && !call.interruption) {
       await call.sleep(call.left, this.#sleepers);

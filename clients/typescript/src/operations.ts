@@ -1,4 +1,5 @@
 import { base64, type Bytes, decimal, duration, inRange, type Integer, optional } from "./encoding";
+import { checkOptions } from "./option-names";
 
 interface Flags {
   ifAbsent?: boolean;
@@ -37,11 +38,13 @@ export class Operation {
 
   /** A `ttl` of 0 means that the value never expires. The default is the bucket's. */
   static set(value: Bytes, options: Omit<Flags, "ifLater" | "ifEarlier"> & { ttl?: number } = {}): Operation {
+    checkOptions(options, { ifAbsent: true, ifPresent: true, keepTtl: true, get: true, ttl: true });
     const ttl = optional(duration, "ttl", options.ttl);
     return new Operation("set", { value_b64: base64("value", value), ttl }, options);
   }
 
-  static delete(options?: Pick<Flags, "get">): Operation {
+  static delete(options: Pick<Flags, "get"> = {}): Operation {
+    checkOptions(options, { get: true });
     return new Operation("delete", {}, options);
   }
 
@@ -54,7 +57,8 @@ export class Operation {
   }
 
   /** `when` is a date, or milliseconds from now. The conditions refer to the key's present expiry. */
-  static expire(when: number | Date, options?: Omit<Flags, "keepTtl">): Operation {
+  static expire(when: number | Date, options: Omit<Flags, "keepTtl"> = {}): Operation {
+    checkOptions(options, { ifAbsent: true, ifPresent: true, ifLater: true, ifEarlier: true, get: true });
     if (typeof when === "number") return new Operation("expire", { ttl: duration("when", when) }, options);
     return new Operation("expire", { expires_at_ms: inRange("when", when.getTime(), 1) }, options);
   }
@@ -63,7 +67,8 @@ export class Operation {
     return new Operation("persist");
   }
 
-  static hashSet(field: Bytes, value: Bytes, options?: Pick<Flags, "ifAbsent">): Operation {
+  static hashSet(field: Bytes, value: Bytes, options: Pick<Flags, "ifAbsent"> = {}): Operation {
+    checkOptions(options, { ifAbsent: true });
     return new Operation("hset", { field_b64: base64("field", field), value_b64: base64("value", value) }, options);
   }
 

@@ -10,6 +10,7 @@ import { Lock } from "./lock";
 import { Mirror } from "./mirror";
 import { type Modifier, modify, Turns } from "./modify";
 import { Operation } from "./operations";
+import * as names from "./option-names";
 import type {
   AtomicOptions, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, LockOptions, ModifyOptions,
   PutOptions, ScanOptions, UpdateOptions, WatchOptions, WriteOptions,
@@ -25,6 +26,7 @@ const TIMEOUT_MS_MAX = 86_400_000;
  * Nothing is sent before the first call. The store stays with one URL until that fails.
  */
 export function connect(urls: string | URL | readonly (string | URL)[], options: ConnectOptions = {}): Store {
+  names.checkOptions(options, names.CONNECT);
   const list = typeof urls === "string" ? urls.split(",").map((url) => url.trim()) : [urls].flat();
   if (list.length === 0) throw new TypeError("connect needs at least one URL");
   return new Store(new Cluster(list.map((url) => new Endpoint(url, options))), options);
@@ -48,27 +50,28 @@ export class Store {
 
   /** An absent key gives an entry whose `found` is false. */
   async get(key: Bytes, options: GetOptions = {}): Promise<Entry> {
-    return keys.get(this.#cluster, this.#call(options), key, options);
+    return keys.get(this.#cluster, this.#call(options, names.GET), key, options);
   }
 
   async put(key: Bytes, value: Bytes, options: PutOptions = {}): Promise<Receipt> {
     const request = keys.putRequest(key, value, options);
-    return receiptOf(await this.#cluster.write(this.#call(options), request, options.operationId));
+    return receiptOf(await this.#cluster.write(this.#call(options, names.PUT), request, options.operationId));
   }
 
   /** Deleting an absent key succeeds too. */
   async delete(key: Bytes, options: DeleteOptions = {}): Promise<Receipt> {
     const request = keys.deleteRequest(key, options);
-    return receiptOf(await this.#cluster.write(this.#call(options), request, options.operationId));
+    return receiptOf(await this.#cluster.write(this.#call(options, names.DELETE), request, options.operationId));
   }
 
   /** Applies operations to a string, counter, hash or set, in order and in one step. */
   async update(key: Bytes, operations: readonly Operation[], options: UpdateOptions = {}): Promise<UpdateResult> {
-    return keys.update(this.#cluster, this.#call(options), key, operations, options);
+    return keys.update(this.#cluster, this.#call(options, names.UPDATE), key, operations, options);
   }
 
   /** Adds to a counter, and returns its new value. */
   async increment(key: Bytes, amount: Integer = 1, options: WriteOptions = {}): Promise<bigint> {
+    names.checkOptions(options, names.WRITE);
     return (await this.update(key, [Operation.increment(amount)], options)).numbers[0]!;
   }
 
@@ -78,7 +81,7 @@ export class Store {
    * function's own time doesn't count towards the timeout.
    */
   async modify(key: Bytes, modifier: Modifier, options: ModifyOptions = {}): Promise<Receipt> {
-    const call = this.#call(options);
+    const call = this.#call(options, names.MODIFY);
     const name = bytesOf("key", key);
     return this.#turns.run(call, name, () => modify(this.#cluster, call, name, modifier, options));
   }
@@ -88,7 +91,7 @@ export class Store {
    * The array is empty if the write was made, but its results were lost with a node.
    */
   async atomic(entries: readonly AtomicEntry[], options: AtomicOptions = {}): Promise<EntryResult[]> {
-    return atomic(this.#cluster, this.#call(options), entries, options.operationId);
+    return atomic(this.#cluster, this.#call(options, names.ATOMIC), entries, options.operationId);
   }
 
   /**
@@ -97,7 +100,7 @@ export class Store {
    * no other effects.
    */
   async transact<T>(work: (tx: Transaction) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
-    return transact(this.#cluster, this.#call(options), work);
+    return transact(this.#cluster, this.#call(options, names.CALL), work);
   }
 
   /**
@@ -105,7 +108,7 @@ export class Store {
    * To resume a group's scan, pass the last key as `until` in reverse, or else with a zero byte appended as `start`.
    */
   scan(prefix: Bytes = "", options: ScanOptions = {}): AsyncGenerator<Entry, void> {
-    return keys.scan(this.#cluster, this.#call(options), prefix, options);
+    return keys.scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
   }
 
   /**
@@ -113,12 +116,12 @@ export class Store {
    * outlasts any outage. End it by leaving the loop, or with `signal`, which makes the loop throw CANCELLED.
    */
   watch(key: Bytes, options: WatchOptions = {}): AsyncGenerator<WatchedEntry, void> {
-    return keys.watch(this.#cluster, this.#call(options), bytesOf("key", key), options.after);
+    return keys.watch(this.#cluster, this.#call(options, names.WATCH), bytesOf("key", key), options.after);
   }
 
   /** Copies a group of an ordered bucket, and returns once the copy is complete. `signal` ends only that wait. */
   async mirror(prefix: Bytes, { signal, ...options }: CallOptions = {}): Promise<Mirror> {
-    return Mirror.open(this.#cluster, this.#call(options), prefix, signal);
+    return Mirror.open(this.#cluster, this.#call(options, names.CALL), prefix, signal);
   }
 
   /**
@@ -126,7 +129,7 @@ export class Store {
    * A ConditionFailedError means that another holder still had it after `wait`. `signal` ends only the wait.
    */
   async lock(name: Bytes, options: LockOptions = {}): Promise<Lock> {
-    const call = this.#call(options);
+    const call = this.#call(options, names.LOCK);
     const holding = new Call(call.bucket, call.timeout, []); // A release must work while the store closes.
     const lease = new Lease(this.#cluster, bytesOf("name", name), options);
     try {
@@ -143,11 +146,11 @@ export class Store {
 
   /** Returns once every member serves the bucket. It needs the role admin. */
   async createBucket(name: string, options: BucketOptions = {}): Promise<void> {
-    const { conflict, r, w, scope } = options;
+    const { conflict, r, w, scope, timeout, signal } = names.checkOptions(options, names.BUCKET);
     const ttl = optional(duration, "ttl", options.ttl);
     const separator_b64 = optional(base64, "separator", options.separator);
     const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64 });
-    const call = this.#call({ ...options, bucket: "" });
+    const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
     try {
       await this.#cluster.writeOnce(call, { method: "POST", path: "/v1/buckets", body });
     } catch (error) {
@@ -166,7 +169,8 @@ export class Store {
     return this.close();
   }
 
-  #call({ bucket = this.#bucket, timeout = this.#timeout, signal }: CallOptions): Call {
+  #call<T extends CallOptions>(options: T, known: names.Names<T>): Call {
+    const { bucket = this.#bucket, timeout = this.#timeout, signal } = names.checkOptions(options, known);
     if (signal && typeof signal.addEventListener !== "function") throw new TypeError("signal must be an AbortSignal");
     const signals = signal ? [this.#closed.signal, signal] : [this.#closed.signal];
     return new Call(bucket, Math.min(inRange("timeout", timeout, 1), TIMEOUT_MS_MAX), signals);

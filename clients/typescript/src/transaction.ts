@@ -6,9 +6,11 @@ import { base64, type Bytes, bytesOf, condition, inRange } from "./encoding";
 import { ConditionFailedError, FailedError, isTransient, UnknownOutcomeError } from "./errors";
 import { get } from "./keys";
 import { Operation } from "./operations";
+import { checkOptions } from "./option-names";
 import { Entry } from "./results";
 
 const KEYS_MAX = 100;
+const ENTRY_OPTIONS = { bucket: true, ifRevision: true } as const;
 
 /** Collects changes, which are written together when the function of `transact` has returned. */
 export interface Transaction {
@@ -58,7 +60,8 @@ class Attempt implements Transaction {
 
   constructor(private readonly cluster: Cluster, private readonly call: Call) {}
 
-  async get(key: Bytes, { bucket }: { bucket?: string } = {}): Promise<Entry> {
+  async get(key: Bytes, options: { bucket?: string } = {}): Promise<Entry> {
+    const { bucket } = checkOptions(options, { bucket: true });
     const used = this.#use(key, bucket);
     const { change } = used;
     if (change?.op === "update") throw misuse(used.key, "a transaction must get a key before it updates it");
@@ -77,15 +80,18 @@ class Attempt implements Transaction {
   }
 
   put(key: Bytes, value: Bytes, options: EntryOptions & { ttl?: number } = {}): void {
+    checkOptions(options, { ...ENTRY_OPTIONS, ttl: true });
     if (options.ttl !== undefined) inRange("ttl", options.ttl, 1);
     this.#add({ ...options, op: "put", key, value: bytesOf("value", value) });
   }
 
-  delete(key: Bytes, options?: EntryOptions): void {
+  delete(key: Bytes, options: EntryOptions = {}): void {
+    checkOptions(options, ENTRY_OPTIONS);
     this.#add({ ...options, op: "delete", key });
   }
 
-  update(key: Bytes, operations: readonly Operation[], options?: EntryOptions): void {
+  update(key: Bytes, operations: readonly Operation[], options: EntryOptions & { keepGoing?: boolean } = {}): void {
+    checkOptions(options, { ...ENTRY_OPTIONS, keepGoing: true });
     this.#add({ ...options, op: "update", key, operations: [...operations] });
   }
 

@@ -72,7 +72,7 @@ const calls = {
     db = connect(addresses, { token, timeout, ca: ca_file ? readFileSync(ca_file) : undefined });
   },
   close: () => db.close(),
-  create_bucket: ({ name }, options) => db.createBucket(name, options),
+  create_bucket: ({ name }, options) => db.createBucket(name, { ...options, bucket: undefined }),
   get: ({ key }, options) => db.get(bytes(key), options).then(entryOf),
   put: ({ key, value }, options) => db.put(bytes(key), bytes(value), options).then(receiptOf),
   delete: ({ key }, options) => db.delete(bytes(key), options).then(receiptOf),
@@ -118,7 +118,7 @@ const calls = {
     handles.set(handle, await db.mirror(bytes(prefix), options));
   },
   entries: ({ handle }) => Array.from(handles.get(handle), entryOf),
-  changes: async ({ handle }, options) => (await handles.get(handle).changes(options)).map(hex),
+  changes: async ({ handle }, { wait, signal }) => (await handles.get(handle).changes({ wait, signal })).map(hex),
   async lock({ handle, name }, options) {
     const lock = await db.lock(name, options);
     handles.set(handle, lock);
