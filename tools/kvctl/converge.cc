@@ -21,10 +21,10 @@ class Fetched {
   std::string look(const std::string& member) {
     const Result<Statistics> now = admin_.statistics(member);
     if (!now.ok()) return "";
-    const auto [before, first] = before_.emplace(member, *now);
-    if (first) return "";
+    if (before_.emplace(member, *now).second) return "";
+    const Statistics& before = before_.at(member);
     const auto grown = [&](const std::string& name) {
-      return static_cast<uint64_t>(of(*now, name) - of(before->second, name));
+      return static_cast<uint64_t>(of(*now, name) - of(before, name));
     };
     return counted(grown("rounds.keys_received"), "key") + ", " +
            human_bytes(grown("rounds.bytes_received")) + " fetched";
