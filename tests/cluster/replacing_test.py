@@ -33,6 +33,15 @@ def replace(cluster, old, number):
     return node
 
 
+class ClusterWithOneSeed(Cluster):
+    """While a member is unreachable, a node asks every address of its --join. Here that is only the founder's."""
+
+    def node(self, number, **settings):
+        if number != 1:
+            settings["origin"] = ("--join", self["n1"].peer)
+        return super().node(number, **settings)
+
+
 class Dials:
     """Counts who still dials an address that nobody should know any more."""
 
@@ -186,7 +195,7 @@ class Replaced(unittest.TestCase):
     @unittest.skipUnless(LONG, "for --long")
     def test_hints_for_a_node_that_is_gone_go_to_the_owners_that_are_there(self):
         hinted = pairs(3000, "hinted")
-        with Cluster(6, flags=ROUNDS_ONLY_TO_MOVE) as cluster:
+        with ClusterWithOneSeed(6, flags=ROUNDS_ONLY_TO_MOVE) as cluster:
             n1, n3, n4 = (cluster[name] for name in ("n1", "n3", "n4"))
             load(n1, pairs(100).items())
             kill(cluster, "n3")
