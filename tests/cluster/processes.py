@@ -173,6 +173,7 @@ class Node:
 
     def json(self, *words):
         answer = self.kvctl("--json", *words)
+        assert answer.stdout, f"{words} at {self.name}: {answer.stderr!r}\nThe node's log ends:\n{self.err()[-3000:]}"
         return json.loads(answer.stdout)
 
     def __enter__(self):
