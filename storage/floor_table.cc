@@ -293,6 +293,9 @@ bool FloorTable::raise_wide(const std::vector<Partition>& partitions, const Part
 
   std::vector<Partition> raised;
   for (const Partition partition : partitions) {
+    // A wide record lacks the partitions that differed when it was written. Searching the floors of all the
+    // others, for each ended boot in each round, would stall the loop.
+    if (!is_behind && has_bit(held->second.partitions, partition)) continue;
     VersionVector& floor = partitions_[partition].floor;
     if (floor.covers({entry.actor, entry.counter})) continue;
     floor.raise(entry.actor, entry.counter);
