@@ -83,9 +83,10 @@ uint64_t index_of(const std::vector<Actor>& actors, const Actor& actor) {
   return static_cast<uint64_t>(std::lower_bound(actors.begin(), actors.end(), actor) - actors.begin());
 }
 
-uint8_t format_of(const Record& record) {
+// The decoders refuse a record in any other format, because it could lose fields when it is stored again.
+uint8_t format_of(const std::vector<Version>& versions) {
   uint8_t format = kFormat;
-  for (const Version& version : record.versions) {
+  for (const Version& version : versions) {
     if (is_proposal(version))
       return version.value_revision != 0 || has_intent(version) ? kFormatAtomic : kFormatProposed;
     if (is_typed(version.kind)) format = kFormatTyped;
@@ -275,16 +276,20 @@ bool is_value_that_stays(ByteReader next) {
   return next.ok() && (bits & (kKindBit | kExpiryBit)) == 0;
 }
 
-// The reader stands before the versions. A record of format 3 or 4 has only one.
+// The reader stands before the versions. `transient` is set here only in formats 3 and 4.
 void note_kind(uint8_t format, ByteReader next, RecordHead& head) {
   head.typed = format == kFormatTyped;
   if (format < kFormatProposed) return;
-  Version version;
-  read_attributes(format, {}, head.context.highest_time, next, version);
-  head.typed = is_typed(version.kind);
-  head.voted = head.dots.size() == 1 && version.source == Source::kPut;
-  head.marker = head.dots.size() == 1 && is_marker(version);
-  head.transient = head.dots.size() == 1 && has_intent(version);
+  head.transient = true;
+  for (const Dot& dot : head.dots) {
+    const bool stays = is_value_that_stays(next);
+    Version version;
+    read_attributes(format, dot, head.context.highest_time, next, version);
+    head.typed = head.typed || is_typed(version.kind);
+    head.voted = head.dots.size() == 1 && version.source == Source::kPut;
+    head.marker = head.dots.size() == 1 && is_marker(version);
+    head.transient = head.transient && next.ok() && (!stays || has_intent(version));
+  }
 }
 
 // Nothing, or why the bytes can't be read at all.
@@ -330,7 +335,7 @@ void encode_record(const Record& record, const Hash128& hash, uint64_t content_b
   for (const Version& version : record.versions) bytes += kVersionBytesUsual + version.value.size();
   out.reserve(out.size() + bytes);
   ByteWriter writer(out);
-  const uint8_t format = format_of(record);
+  const uint8_t format = format_of(record.versions);
   writer.u8(format);
   write_head(record, hash, content_bytes, writer);
   for (const Version& version : record.versions) {
@@ -354,7 +359,7 @@ Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
     value_bytes[i] = read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader,
                                      record.versions[i], kIntentBytesMax);
   for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
-  if (!reader.finished()) return malformed(bytes);
+  if (!reader.finished() || bytes[0] != format_of(record.versions)) return malformed(bytes);
   stored_hash = head.hash;
   return record;
 }
@@ -372,7 +377,7 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
                                    outline.versions.emplace_back());
   }
   reader.bytes(value_bytes);
-  if (!reader.finished()) return malformed(bytes);
+  if (!reader.finished() || bytes[0] != format_of(outline.versions)) return malformed(bytes);
   outline.head.transient = is_transient(outline.versions);
   return outline;
 }
@@ -388,7 +393,7 @@ Result<RecordHead> decode_record_head(std::string_view bytes) {
   if (Status format = read_format(reader); !format.ok()) return format;
   RecordHead head = read_head(reader);
   note_kind(bytes[0], reader, head);
-  if (std::exchange(head.transient, true) && reader.ok()) return head;  // It has an intent.
+  if (std::exchange(head.transient, true) && reader.ok()) return head;
   for (size_t i = 0; i < head.dots.size() && head.transient; ++i) {
     head.transient = !is_value_that_stays(reader);
     if (Version passed; head.transient)

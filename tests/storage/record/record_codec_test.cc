@@ -36,6 +36,31 @@ void expect_sound(const std::string& bytes) {
   const Result<Record> again = decode_record(encoded(*record));
   ASSERT_TRUE(again.ok());
   EXPECT_EQ(*again, *record);
+  EXPECT_EQ(*head, head_of(*record, head->hash, head->content_bytes));
+}
+
+TEST(RecordCodec, RefusesAFormatThatItsVersionsWouldNotGet) {
+  const Version proposal{.dot = {{{1}, {1}}, 1}, .revision = 5, .owner_mark = '#'};
+  std::string bytes = encoded({.versions = {proposal}});
+  ASSERT_TRUE(decode_record(bytes).ok());
+
+  bytes[bytes.rfind('#')] = 0;
+
+  EXPECT_EQ(decode_record(bytes).status().code(), StatusCode::kCorruption);
+  EXPECT_EQ(decode_record_outline(bytes).status().code(), StatusCode::kCorruption);
+}
+
+TEST(RecordCodec, TheHeadDescribesAllProposalsOfARecord) {
+  const Version first{.dot = {{{1}, {1}}, 1}, .owner_mark = 1, .intent = "i"};
+  Version second = first;
+  second.dot.counter = 2;
+  second.kind = VersionKind::kSet;
+
+  const Result<RecordHead> head = decode_record_head(encoded({.versions = {first, second}}));
+
+  ASSERT_TRUE(head.ok());
+  EXPECT_TRUE(head->typed);
+  EXPECT_TRUE(head->transient);
 }
 
 TEST(RecordCodec, ReadsBackWhatItWrote) {
