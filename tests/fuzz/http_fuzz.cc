@@ -49,13 +49,16 @@ SentHeader take_header(std::string_view& output) {
                                                "Content-Length",
                                                "Content-Security-Policy",
                                                "Content-Type",
+                                               "ETag",
                                                "Retry-After",
+                                               "Ringkv-Boot",
                                                "Ringkv-Context",
                                                "Ringkv-Epoch",
                                                "Ringkv-Expires-At",
                                                "Ringkv-Operation-Id",
                                                "Ringkv-Type",
                                                "Ringkv-Unconfirmed",
+                                               "Server-Timing",
                                                "X-Content-Type-Options"};
   const std::string_view status_line = take_line(output);
   CHECK(status_line.starts_with("HTTP/1.1 ") && status_line.size() > 13 && status_line[12] == ' ');

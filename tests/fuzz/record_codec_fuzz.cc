@@ -16,7 +16,10 @@ void read_as_record(std::string_view bytes) {
   CHECK(head.ok());
   CHECK(within_limits(*record));
   CHECK(head_of(*record, head->hash, head->content_bytes) == *head);
-  CHECK(merge(*record, *record) == *record);
+  // If the context has a mark, a merge adds the versions' own dots to it.
+  Record shortened = *record;
+  shorten(shortened.context, shortened.versions);
+  CHECK(merge(*record, *record) == shortened);
 
   std::string again;
   encode_record(*record, head->hash, head->content_bytes, again);
