@@ -232,7 +232,10 @@ class ClusterFixture {
     return !reads.empty();
   }
 
-  bool commit(Node& node) { return begin_commit(node) | finish_commit(node); }
+  bool commit(Node& node) {
+    const bool has_begun = begin_commit(node);
+    return finish_commit(node) || has_begun;
+  }
   bool begin_commit(Node& node) {
     if (!node.up || node.commit || !node.fixture.store->has_staged()) return false;
     node.commit = node.fixture.store->take();

@@ -212,7 +212,8 @@ class RoundFixture {
       busy = deliver_all();
       for (const auto& node : nodes) {
         busy = read_disk(*node) || busy;
-        busy = (begin_commit(*node) | finish_commit(*node)) || busy;
+        busy = begin_commit(*node) || busy;
+        busy = finish_commit(*node) || busy;
       }
     }
   }
