@@ -87,7 +87,8 @@ class SiteReports(unittest.TestCase):
     def test_either_of_two_equal_sites_is_given_up(self):
         for site in "s1", "s2":
             with self.subTest(site):
-                self.assertEqual(len(self.give_up(6, site)), 1)
+                _, warning = self.give_up(6, site)
+                self.assertIn("only local writes may be lost", warning)
                 self.doCleanups()
 
 
