@@ -111,9 +111,10 @@ class RestoreCase(unittest.TestCase):
         return self.ctl(node, "backup", "verify", self.backups, "--against-cluster", *words, code=code)
 
     def start_slow_restore(self, node, *words, rate="10KB", keys=20):
-        """Returns once the node has that many keys."""
+        """Returns once the node has that many keys. A scan without a limit could follow the restore to its end."""
         process = self.start(node, "--json", "restore", self.backups, "--rate", rate, *words)
-        processes.wait_until(lambda: process.poll() is not None or processes.keys_seen(node) >= keys, "the first keys")
+        processes.wait_until(lambda: process.poll() is not None or processes.keys_seen(node, "--limit", str(keys)) >= keys,
+                             "the first keys")
         self.assertIsNone(process.poll())
         return process
 

@@ -268,7 +268,10 @@ class Cluster:
     def wait_for(self, states, nodes=None):
         """Until all these nodes (the live ones) see exactly these members in these states."""
         for node in nodes or self.live():
-            wait_until(lambda: self.states(node) == states, f"{states} as seen by {node.name}: {self.states(node)}", 30)
+            try:
+                wait_until(lambda: self.states(node) == states, f"{states} as seen by {node.name}", 30)
+            except AssertionError as error:
+                raise AssertionError(f"{error}; it now sees {self.states(node) or node.kvctl('status').stderr}") from None
 
     def wait_all_up(self):
         self.wait_for({name: "up" for name in self.nodes})
@@ -340,8 +343,8 @@ def parse_dump(text):
     return kept
 
 
-def keys_seen(node):
-    answer = node.kvctl("scan", "--timeout", "30s")
+def keys_seen(node, *flags):
+    answer = node.kvctl("scan", "--timeout", "30s", *flags)
     assert answer.returncode == DONE, answer.stderr
     return len(set(answer.stdout.splitlines()))
 

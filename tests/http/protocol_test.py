@@ -235,18 +235,20 @@ class BadClients(OneNodeTest):
 
     def test_unfinished_uploads_share_their_limit_with_the_client_port(self):
         written = self.ok(self.put("repeated", bytes(MIB))).headers["Ringkv-Operation-Id"]
-        for _ in range(16):
-            self.connect().send(message("PUT", "/v1/kv/k", bytes(16 * MIB - 1), {"Content-Length": 16 * MIB}))
+        # The uploads advance together, because the node drops one that has paused for 10 s.
+        start = message("PUT", "/v1/kv/k", bytes(MIB - 1), {"Content-Length": 16 * MIB})
+        for connection in [self.connect().send(start) for _ in range(16)] * 15:
+            connection.send(bytes(MIB))
         self.wait_for("clients.upload_bytes", lambda count: count == 256 * MIB - 16)
 
         self.assert_error(self.put("refused", bytes(20_000)), 429, "OVERLOADED")
-        self.assertIn(b"OVERLOADED", self.node.kvctl("put", "refused", "-", "--timeout", "3s",
-                                                     stdin=bytes(MIB)).stderr)
         self.ok(self.put("small", "v"))
         # This write has been applied, so its repetition must not be answered with "failed".
         repeated = self.put("repeated", bytes(20_000), {"Ringkv-Operation-Id": written})
         self.assert_error(repeated, 504, "UNKNOWN_OUTCOME")
         self.assertEqual(repeated.headers["Ringkv-Operation-Id"], written)
+        self.assertIn(b"OVERLOADED", self.node.kvctl("put", "refused", "-", "--timeout", "3s",
+                                                     stdin=bytes(MIB)).stderr)
 
     def test_a_pipeline_longer_than_the_input_buffer_is_served_whole(self):
         count, data = 5000, message("GET", "/v1/kv/absent", headers={"X": "x" * 4000})

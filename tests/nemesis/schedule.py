@@ -40,6 +40,7 @@ class Schedule:
         """The first round has one short fault at a time, so that a short run sees all of them."""
         end = self._history.now() + seconds
         waiting = self._chance.sample(self._faults, len(self._faults))
+        waiting.sort(key=lambda fault: fault != "cut-sites")  # A slow machine may not finish the round.
         is_first_round = True
         while self._history.now() < end:
             time.sleep(self._chance.uniform(*REST_S))
