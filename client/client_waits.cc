@@ -15,6 +15,9 @@ namespace {
 
 // A node that has held a wait for this long has accepted it, so its refusal begins a new series.
 constexpr Duration kWaitWasHeldAfter = std::chrono::seconds(2);
+// A node doesn't acknowledge a wait, so it is silent while it reads thousands of them. The client would take
+// a slow node for dead, and send them all again. It therefore asks for an answer after each so many waits.
+constexpr size_t kWaitsPerProbe = 256;
 
 Status closed_client_error(const ClientRequest& request) {
   return unavailable(cat(subject_of(request), "this client was closed"));
@@ -100,6 +103,11 @@ bool ClientWaits::send(Number number) {
   wait.send_at = now;
   wait.link->waits.insert(wait.frame);
   by_frame_.emplace(wait.frame, number);
+  if (wait.link->waits.size() % kWaitsPerProbe == 0) {
+    // No wait has this frame number, so the node only answers.
+    (void)codec_.encode(ClientRequest{ClientCancelWait{kFrameMark}, kRequestTimeoutDefault},
+                        ++last_number_ | kFrameMark, 0, wait.link->output());
+  }
   if (Status status = encode(wait, choice); !status.ok()) finish(number, {.status = std::move(status)});
   return true;
 }
