@@ -263,7 +263,7 @@ static void test_a_failed_setter_fails_the_call(ringkv_store_t* store) {
 
   // No std::string can have this size, so the setter meets a C++ exception.
   options = ringkv_request_options_create();
-  REQUIRE(ringkv_request_options_set_context(options, "", SIZE_MAX) == RINGKV_INTERNAL);
+  REQUIRE(ringkv_request_options_set_context(options, "", SIZE_MAX / 2) == RINGKV_INTERNAL);
   FAILS(ringkv_put(store, options, BYTES("k"), BYTES("v"), NULL, &error), RINGKV_INTERNAL, "exception");
   ringkv_request_options_free(options);
   REQUIRE(!exists(store, BYTES("k")));
