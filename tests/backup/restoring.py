@@ -113,8 +113,9 @@ class RestoreCase(unittest.TestCase):
     def start_slow_restore(self, node, *words, rate="10KB", keys=20):
         """Returns once the node has that many keys. A scan without a limit could follow the restore to its end."""
         process = self.start(node, "--json", "restore", self.backups, "--rate", rate, *words)
-        processes.wait_until(lambda: process.poll() is not None or processes.keys_seen(node, "--limit", str(keys)) >= keys,
-                             "the first keys")
+        processes.wait_until(
+            lambda: process.poll() is not None or processes.keys_seen(node, "--limit", str(keys)) >= keys,
+            "the first keys")
         self.assertIsNone(process.poll())
         return process
 
