@@ -1,9 +1,9 @@
 """kvbench's workloads for ranges and watches, and the demos that use them."""
-import json
 import re
 import subprocess
 import unittest
 
+from benching import bench_until_some
 from processes import BIN, DONE, FAILED, ROOT, Node, clean_environment, free_ports, run, statistic, wait_until
 
 SHORT = ("--warm-up", "0.1", "--duration", "0.3", "--durability", "buffered", "--json")
@@ -19,17 +19,7 @@ class Workloads(unittest.TestCase):
         return "--bucket", name
 
     def bench(self, *words, misses=False):
-        """A loaded machine may answer nothing in so short a time, and the run is then repeated."""
-        figures = {}
-
-        def has_measured():
-            answer = run("kvbench", "--node", self.node.address, *SHORT, *words, timeout=300)
-            self.assertEqual(answer.returncode, DONE, answer.stderr)
-            figures.update(json.loads(answer.stdout))
-            self.assertEqual((figures["errors"], figures["unknown"]), (0, 0))
-            return figures["ops"] > 0
-
-        wait_until(has_measured, "an answered request")
+        figures = bench_until_some("ops", "--node", self.node.address, *SHORT, *words)
         self.assertEqual(figures["misses"] > 0, misses)
         return figures
 

@@ -1,7 +1,7 @@
 """kvbench against a real node, and beside the other systems."""
-import json
 import unittest
 
+from benching import bench_once, bench_until_some
 from processes import DONE, FAILED, Node, run, statistic
 
 QUICK = ("--connections", "3", "--depth", "4", "--keys", "500", "--duration", "0.3", "--json")
@@ -18,18 +18,10 @@ class Bench(unittest.TestCase):
         cls.node.__exit__()
 
     def bench(self, *words):
-        answer = run("kvbench", "--node", self.node.address, *words, timeout=300)
-        self.assertEqual(answer.returncode, 0, answer.stderr)
-        return json.loads(answer.stdout)
+        return bench_once("--node", self.node.address, *words)
 
     def bench_until_some(self, figure, *words):
-        """Returns a run in which the figure is above zero. One stall of the machine can last as long as a whole run."""
-        for _ in range(10):
-            figures = self.bench(*words)
-            self.assertEqual((figures["errors"], figures["unknown"]), (0, 0), words)
-            if figures[figure] > 0:
-                return figures
-        self.fail(f"no {figure} in ten runs of {words}")
+        return bench_until_some(figure, "--node", self.node.address, *words)
 
     def test_ycsb_workloads_find_every_key(self):
         for letter, distribution in (("a", "zipfian"), ("b", "zipfian"), ("c", "zipfian"), ("d", "latest"), ("f", "zipfian")):
@@ -106,8 +98,18 @@ class Bench(unittest.TestCase):
             self.assertEqual(answer.returncode, FAILED, words)
             self.assertIn(b"conditional writes need a consistent bucket", answer.stderr)
 
+    def comparison(self):
+        """Returns a table in which every measurement has counted something. After a stall, it measures for longer."""
+        for seconds in ("0.3", "1", "3"):
+            table = self.bench("--compare", "--bucket", "exact", *QUICK[:6], "--duration", seconds, "--json")
+            cells = [row[operation] for row in table["rows"] for operation in ("put", "get") if row[operation]]
+            self.assertEqual({cell["failed"] for cell in cells}, {0}, table)
+            if all(cell["ops_per_s"] > 0 for cell in cells):
+                return table
+        self.fail(f"a measurement has counted nothing: {table}")
+
     def test_a_comparison_measures_what_is_installed_and_names_what_is_not(self):
-        table = self.bench("--compare", "--bucket", "exact", *QUICK)
+        table = self.comparison()
         rows = {row["system"]: row for row in table["rows"]}
         self.assertEqual(len(rows), 9)
         self.assertAlmostEqual(table["consistent"]["gets_to_plain"], rows["ringkv, consistent"]["get"]["ops_per_s"]
@@ -117,13 +119,11 @@ class Bench(unittest.TestCase):
         for system in ("bare limit, buffered", "RocksDB in one process", "ringkv, buffered", "ringkv, consistent"):
             for operation in ("put", "get"):
                 self.assertGreater(rows[system][operation]["ops_per_s"], 0)
-                self.assertEqual(rows[system][operation]["failed"], 0)
         for row in table["rows"]:
             if row["note"] is not None:
                 self.assertIn("apt-get install", row["note"])
             else:
                 self.assertGreater(row["put"]["ops_per_s"], 0)
-                self.assertEqual(row["put"]["failed"], 0)
 
 
 if __name__ == "__main__":

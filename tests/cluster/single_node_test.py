@@ -13,6 +13,7 @@ import tomllib
 import unittest
 
 import processes
+from benching import bench_until_some
 from processes import BIN, LONG_TIMEOUT, Node, kvctl, run, wait_until
 
 KEY_BYTES_MAX = 65_535
@@ -580,11 +581,8 @@ class Flags(unittest.TestCase):
 class Bench(WithNode):
     def test_every_key_is_found_and_nothing_fails(self):
         for workload in ("put", "get", "mixed"):
-            answer = run("kvbench", "--node", self.node.address, "--workload", workload, "--connections", "3", "--depth",
-                         "4", "--value-size", "100", "--keys", "500", "--duration", "0.3", "--json")
-            self.assertEqual(answer.returncode, 0, answer.stderr)
-            figures = json.loads(answer.stdout)
-            self.assertGreater(figures["ops_per_s"], 0)
+            figures = bench_until_some("ops_per_s", "--node", self.node.address, "--workload", workload, "--connections", "3",
+                                       "--depth", "4", "--value-size", "100", "--keys", "500", "--duration", "0.3", "--json")
             self.assertEqual([figures[name] for name in ("errors", "unknown", "misses")], [0, 0, 0])
             self.assertLessEqual(figures["p50_us"], figures["p99_us"])
             self.assertLessEqual(figures["p999_us"], figures["max_us"])

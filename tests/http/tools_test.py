@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
+from benching import bench_once, bench_until_some
 from processes import BIN, FAILED, WAIT_S, WRONG_USE, ClusterTool, Node, clean_environment, run
 from support import request
 
@@ -101,28 +102,22 @@ class Bench(unittest.TestCase):
     def setUpClass(cls):
         cls.node = cls.enterClassContext(Node(http=True))
 
-    def kvbench(self, *words, url=None):
-        return run("kvbench", "--http", url or self.node.url, "--connections", "2", "--depth", "2", "--duration", "0.2",
-                   "--json", *words)
+    def flags(self, url=None):
+        return "--http", url or self.node.url, "--connections", "2", "--depth", "2", "--duration", "0.2", "--json"
 
-    def figures(self, *words):
-        answer = self.kvbench(*words)
-        self.assertEqual(answer.returncode, 0, answer.stderr)
-        return json.loads(answer.stdout)
+    def kvbench(self, *words, url=None):
+        return run("kvbench", *self.flags(url), *words)
 
     def test_it_stores_the_keys_and_then_reads_and_writes_them(self):
-        figures = self.figures("--workload", "mixed", "--keys", "50", "--value-size", "70000", "--w", "1", "--r", "1",
-                               "--durability", "buffered")
-        self.assertGreater(figures["ops"], 0)
+        figures = bench_until_some("ops", *self.flags(), "--workload", "mixed", "--keys", "50", "--value-size", "70000",
+                                   "--w", "1", "--r", "1", "--durability", "buffered")
         self.assertEqual([figures[name] for name in ("protocol", "errors", "unknown", "misses")], ["http", 0, 0, 0])
         self.assertEqual(len(self.node.kvctl("scan").stdout.splitlines()), 50)
         self.assertEqual(len(self.node.kvctl("get", "bench:49").stdout), 70000)
 
     def test_absent_keys_are_misses_and_refusals_are_errors(self):
-        absent = self.figures("--workload", "get", "--no-load", "--keys", "1000000")
-        self.assertGreater(absent["misses"], 0)
-        self.assertEqual(absent["errors"], 0)
-        refused = self.figures("--workload", "put", "--w", "9")
+        bench_until_some("misses", *self.flags(), "--workload", "get", "--no-load", "--keys", "1000000")
+        refused = bench_once(*self.flags(), "--workload", "put", "--w", "9")
         self.assertEqual(refused["ops"], 0)
         self.assertGreater(refused["errors"], 0)
 

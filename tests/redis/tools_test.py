@@ -1,11 +1,11 @@
 """The Redis port in kvnode's settings, tools/cluster and kvbench."""
-import json
 import re
 import subprocess
 import tomllib
 import unittest
 
-from processes import DONE, WAIT_S, WRONG_USE, ClusterTool, Node, clean_environment, run
+from benching import bench_until_some
+from processes import WAIT_S, WRONG_USE, ClusterTool, Node, clean_environment, run
 
 
 def redis_cli(url, *words, **variables):
@@ -59,11 +59,7 @@ class Bench(unittest.TestCase):
         cls.node = cls.enterClassContext(Node(resp=True))
 
     def figures(self, *words):
-        answer = run("kvbench", "--connections", "2", "--depth", "2", "--duration", "0.2", "--json", *words)
-        self.assertEqual(answer.returncode, DONE, answer.stderr)
-        figures = json.loads(answer.stdout)
-        self.assertGreater(figures["ops"], 0)
-        return figures
+        return bench_until_some("ops", "--connections", "2", "--depth", "2", "--duration", "0.2", "--json", *words)
 
     def test_it_stores_the_keys_and_then_reads_and_writes_them(self):
         figures = self.figures("--resp", f"redis://{self.node.resp_address}", "--workload", "mixed", "--keys", "50",
