@@ -75,6 +75,7 @@ set(RINGKV_PLANTED_SOURCES
   node/membership/fitness_announcer.cc
   node/membership/founder.cc
   node/membership/lives_met.cc
+  node/membership/older_forwarders.cc
   node/membership/vote_gate.cc
   node/node_requests.cc
   node/doors/access_control.cc

@@ -11,6 +11,7 @@
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
 #include "node/doors/resp/sentinel/candidates.h"
+#include "node/membership/older_forwarders.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
 
@@ -258,7 +259,12 @@ Life::Callbacks Node::life_callbacks() {
       .answer = [this](const Requester& to, const ClientReply& reply) { ports_.doors().answer(to, reply); },
       .send =
           [this](NodeId to, const PeerMessage& message) {
-            if (ended_.ok()) traffic_->send(to, message);
+            if (!ended_.ok()) return;
+            const std::optional<PeerMessage> replacement =
+                member_ == nullptr ? std::nullopt
+                                   : reply_for_older_forwarder(to, message, life_->ring().description(),
+                                                               member_->greetings());
+            traffic_->send(to, replacement ? *replacement : message);
           },
       .gossip =
           [this](GossipMessage message) {

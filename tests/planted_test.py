@@ -216,6 +216,7 @@ class Planted(unittest.TestCase):
     def test_each_is_caught(self):
         cases = [(plant, room, test) for plant, (room, test) in CAUGHT_BY.items()]
         cases += [(plant, "simulation", test) for plant, test in BREAKS_HISTORY_IN.items()]
+        cases += [("refuse-when-full", "simulation", "OlderForwarders.GetTheRefusalAfterWhichTheyTryTheNextOwner")]
         chosen = [(plant, room, test) for plant, room, test in cases if test.startswith(PREFIX)]
         self.assertTrue(chosen)
         for plant, room, test in chosen:
