@@ -63,8 +63,11 @@ function(ringkv_unity target)
       file(CONFIGURE OUTPUT ${unit} CONTENT "${includes_of_${group}}" @ONLY)
       list(APPEND compiled ${unit})
       if(PROJECT_IS_TOP_LEVEL AND folder_of_${group} MATCHES ${RINGKV_COLD_FOLDERS})
-        # GCC 13 and later refuse a precompiled header of another optimisation level, and then parse its text.
-        set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS "${RINGKV_LITTLE_OPTIMISATION};-Wno-invalid-pch")
+        set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION})
+        # GCC 13 and later refuse a precompiled header of another optimisation level.
+        if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+          set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+        endif()
       endif()
     endforeach()
     set_property(TARGET ${target} PROPERTY SOURCES ${compiled})

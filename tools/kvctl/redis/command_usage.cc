@@ -57,8 +57,8 @@ void CommandUsage::add(std::string_view statistics) {
 
 std::vector<std::string> CommandUsage::lines() const {
   if (!has_statistics_) return {"The source has no statistics of commands, so they were not checked."};
-  std::vector<std::string> lines{std::string("Commands that ringkv refuses (calls):") +
-                                 (has_refused() ? "" : " none")};
+  std::vector<std::string> lines{"Commands that ringkv refuses (calls):"};
+  if (!has_refused()) lines.front() += " none";
   for (const auto& [reason, calls] : refused_)
     lines.push_back("  " + calls_text(calls) + ": " + std::string(reason));
   lines.push_back("Commands that need a consistent bucket: " + calls_text(consistent_));
