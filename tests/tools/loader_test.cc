@@ -138,6 +138,16 @@ TEST_F(LoaderTest, AnEntryThatCannotBeStoredIsNamedAndPassed) {
   EXPECT_EQ(loader_.acknowledged().line, 3U);
 }
 
+TEST_F(LoaderTest, OverloadEndsALoadOnlyIfNothingElseIsStored) {
+  store_.answer = [](const ClientPut& put) { return put.key == "unlucky" ? overloaded("busy") : Status(); };
+
+  ASSERT_EQ(add(1, "unlucky"), Status());
+  for (uint64_t line = 2; line <= 20; ++line) ASSERT_EQ(add(line, std::to_string(line)), Status());
+
+  EXPECT_EQ(loader_.finish(), overloaded("line 1: busy"));
+  EXPECT_EQ(loader_.stored(), 19U);
+}
+
 // Short members take far more memory than their names have bytes.
 TEST_F(LoaderTest, ASetOfManyShortMembersWaitsForRoom) {
   LoadEntry set{"set", {""}};

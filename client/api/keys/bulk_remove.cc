@@ -52,9 +52,15 @@ Status remove_together(Store& store, std::span<const std::string> keys, const Pu
   std::vector<Removal> removals;
   for (const std::string& key : keys) removals.push_back({.key = &key});
   const auto is_final = [](const Removal& removal) { return !is_worth_another_try(removal.failure); };
+  const auto met_overload = [](const Removal& removal) {
+    return removal.failure.code() == StatusCode::kOverloaded;
+  };
   for (int tries = 1;; ++tries) {
+    const size_t tried = removals.size();
     try_removals(store, options, removals);
     if (removals.empty()) return {};
+    // An overloaded cluster that still takes some of the deletes only slows the others down.
+    if (removals.size() < tried && std::any_of(removals.begin(), removals.end(), met_overload)) tries = 1;
     if (tries == kRemoveTriesMax || std::any_of(removals.begin(), removals.end(), is_final)) break;
     std::this_thread::sleep_for(kRemoveRetryPause * tries);
   }

@@ -174,6 +174,15 @@ void Loader::note_outcome(Job& job, const Status& status) const {
   job.operation_id = !job.is_import && job.repetitions < limits_.repetitions_max ? status.operation_id() : "";
 }
 
+// An overloaded cluster that still stores other entries only slows the load down, so its refusal costs no
+// try.
+bool Loader::may_try_again(Job& job, const Status& status) const {
+  if (!may_pass(status) || !failure_.ok()) return false;
+  const bool has_progressed = std::exchange(job.stored_before, stored_) != stored_;
+  if (has_progressed && status.code() == StatusCode::kOverloaded) return true;
+  return !job.operation_id.empty() || ++job.tries < limits_.tries_max;
+}
+
 void Loader::on_answer(const JobPointer& job, const Status& status) {
   note_outcome(*job, status);
   if (falls_back_to_puts(*job, status) ||
@@ -182,8 +191,7 @@ void Loader::on_answer(const JobPointer& job, const Status& status) {
     return;
   }
   const std::lock_guard lock(mutex_);
-  if (!status.ok() && may_pass(status) && (!job->operation_id.empty() || ++job->tries < limits_.tries_max) &&
-      failure_.ok()) {
+  if (may_try_again(*job, status)) {
     retries_.push_back(job);
   } else {
     keys_.erase(job->entry.key);

@@ -82,6 +82,7 @@ class Loader {
     size_t next_value = 0;
     bool is_consistent = false;  // The receipt of the first value tells it.
     uint32_t tries = 0;
+    uint64_t stored_before = 0;     // the value of stored_ when this job last failed
     std::string operation_id = {};  // the next put repeats that one
     uint32_t repetitions = 0;
     bool may_be_stored = false;  // that value, by an earlier try
@@ -92,6 +93,7 @@ class Loader {
   void submit(const JobPointer& job);
   bool falls_back_to_puts(Job& job, const Status& status);
   void note_outcome(Job& job, const Status& status) const;
+  bool may_try_again(Job& job, const Status& status) const;
   void on_answer(const JobPointer& job, const Status& status);
   void settle(const Position& position);
   // Tells refusals and sends retries off.

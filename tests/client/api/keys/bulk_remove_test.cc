@@ -88,6 +88,14 @@ TEST(RemoveKeys, TriesAgainWhatTheClusterCouldNotTake) {
   EXPECT_EQ(store.keys, (std::set<std::string>{"a2", "a3", "a4", "a5"}));
 }
 
+TEST(RemoveKeys, GoesOnWhileAnOverloadedClusterTakesOneDeleteInEachTry) {
+  KeySetStore store;
+  size_t refusals = 0;
+  for (const std::string& key : store.keys) store.failures[key].assign(refusals++, overloaded("busy"));
+  EXPECT_EQ(remove_keys(store, {"a1", "a2", "a3", "a4", "a5", "b"}), Status());
+  EXPECT_TRUE(store.keys.empty());
+}
+
 TEST(RemoveKeys, DoesNotHideAnUnknownOutcomeBehindALaterRefusal) {
   KeySetStore store;
   store.failures["b"] = {unknown_outcome("timed out"), forbidden("no")};
