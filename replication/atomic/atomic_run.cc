@@ -229,9 +229,16 @@ void AtomicRun::decide(const AttemptPtr& attempt, uint32_t failures, StepEvent e
     if (is_committed.ok() && *is_committed) return apply(attempt->name, later);
     if (is_committed.ok() || planted(Plant::kAbandonInDoubt))
       return abandon(*attempt, aborted_by_others(), later);
+    const Status& failure = is_committed.status();
+    if (failure.code() == StatusCode::kUnknownOutcome) attempt->has_unknown_decision = true;
+    // Nobody else could unlock the keys while the slot has no majority.
+    if (!attempt->has_unknown_decision && shared_.slots.give_up_if_owner_is_away(attempt->name))
+      return unlock_and_retry(
+          *attempt, unavailable(cat("the atomic write could not be committed (", cause_of(failure), ")")),
+          later);
     const bool gives_up = !shared_.steps.may_repeat() || later.now() >= arrival_.deadline + kFinishesWithin;
     if (gives_up || later.now() >= arrival_.deadline)
-      fail(unavailable(cat("its commit was not confirmed (", cause_of(is_committed.status()), ")")), later);
+      fail(unavailable(cat("its commit was not confirmed (", cause_of(failure), ")")), later);
     if (gives_up) return shared_.slots.give_up();
     shared_.steps.pause(failures, until, later,
                         std::bind_front(&AtomicRun::decide, self, attempt, failures + 1));
@@ -264,12 +271,16 @@ void AtomicRun::apply(const AtomicAttempt& attempt, StepEvent event) {
 
 // Only this node could commit the attempt, so its slot needs no write.
 void AtomicRun::abandon(Attempt& attempt, const Status& why, StepEvent event) {
-  attempt.is_abandoned = true;
-  in_doubt_since_.reset();
-  for (size_t i = 0; i < entries_.size(); ++i) remove(attempt, i, event);
   AtomicAttempt last = attempt.name;
   if (planted(Plant::kSameNumber)) --last.number;
   shared_.slots.give_back(last);
+  unlock_and_retry(attempt, why, event);
+}
+
+void AtomicRun::unlock_and_retry(Attempt& attempt, const Status& why, StepEvent event) {
+  attempt.is_abandoned = true;
+  in_doubt_since_.reset();
+  for (size_t i = 0; i < entries_.size(); ++i) remove(attempt, i, event);
   if (!is_worth_another_attempt(why) || unconfirmed_attempts_ >= kUnconfirmedAttemptsMax ||
       !shared_.steps.may_repeat() || event.now() >= arrival_.deadline)
     return fail(why, event);

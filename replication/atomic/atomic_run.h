@@ -50,6 +50,7 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
     size_t locked = 0;                          // The first `locked` entries have their intents.
     bool is_refused = false;
     bool is_abandoned = false;
+    bool has_unknown_decision = false;
   };
   using AttemptPtr = std::shared_ptr<Attempt>;
   using OnRecord = std::function<void(size_t index, const Result<Record>&)>;
@@ -65,6 +66,7 @@ class AtomicRun : public std::enable_shared_from_this<AtomicRun> {
   void decide(const AttemptPtr& attempt, uint32_t failures, StepEvent event);
   void apply(const AtomicAttempt& attempt, StepEvent event);
   void abandon(Attempt& attempt, const Status& why, StepEvent event);
+  void unlock_and_retry(Attempt& attempt, const Status& why, StepEvent event);
   void remove(const Attempt& attempt, size_t index, StepEvent event);
   void answer(const Status& status, std::string outcome, StepEvent event);
 

@@ -17,21 +17,31 @@ SlotPool::Reach SlotPool::reach_of(const AtomicAttempt& attempt) const {
   return owners.size() > away ? Reach::kMajority : Reach::kMinority;
 }
 
-// A commit needs no forwarding if this node is the slot's first owner.
+// A commit needs no forwarding if this node is the slot's first owner. After a refusal that is no advantage,
+// because this node may be the owner that can't vote.
 AtomicAttempt SlotPool::make() {
+  const bool takes_any_owner = std::exchange(replaces_refusing_slot_, false);
   constexpr int kNamesTried = 64;
   constexpr std::pair kIdeal(Reach::kAll, true);
   AtomicAttempt best{boot_, last_name_ + 1};
   std::pair best_rank(Reach::kMinority, false);
   for (int i = 0; i < kNamesTried && best_rank != kIdeal; ++i) {
     const AtomicAttempt candidate{boot_, ++last_name_};
-    const std::pair rank(reach_of(candidate),
-                         view_.first_owner(partition_of(candidate), kNoSite) == view_.self());
+    const std::pair rank(reach_of(candidate), takes_any_owner || view_.first_owner(partition_of(candidate),
+                                                                                   kNoSite) == view_.self());
     if (rank <= best_rank) continue;
     best = candidate;
     best_rank = rank;
   }
   return best;
+}
+
+bool SlotPool::give_up_if_owner_is_away(const AtomicAttempt& attempt) {
+  if (reach_of(attempt) == Reach::kAll) return false;
+  give_up();
+  takes_until_search_ = 0;
+  replaces_refusing_slot_ = true;
+  return true;
 }
 
 std::optional<AtomicAttempt> SlotPool::take() {

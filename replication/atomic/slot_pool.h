@@ -24,13 +24,16 @@ class SlotPool {
   void give_back(const AtomicAttempt& attempt) { free_.push_back(attempt); }
   // Drops one taken slot from the pool for good, because an intent may still need its decision.
   void give_up() { --slots_; }
+  // Call this after the slot has refused a decision. It drops the slot and returns true if one of the slot's
+  // owners can't be reached, because the refusals may then last until that owner is back.
+  bool give_up_if_owner_is_away(const AtomicAttempt& attempt);
   void give_up_all() { slots_ = free_.size(); }
 
   size_t size() const { return slots_; }
 
  private:
   // How many of a slot's owners this node can reach. A bare majority may not be enough, because one of its
-  // owners may still be catching up. The attempt's keys would then stay locked.
+  // owners may still be catching up.
   enum class Reach : uint8_t { kMinority, kMajority, kAll };
 
   Partition partition_of(const AtomicAttempt& attempt) const;
@@ -42,6 +45,7 @@ class SlotPool {
   uint64_t last_name_ = 0;
   size_t slots_ = 0;
   uint32_t takes_until_search_ = 0;  // Until then, a slot with a bare majority is good enough.
+  bool replaces_refusing_slot_ = false;
   std::vector<AtomicAttempt> free_;  // the last attempt of each free slot
 };
 

@@ -126,6 +126,41 @@ TEST_F(AtomicOwners, WithAHangingDiskDoNotStopAWrite) {
   EXPECT_EQ(balances(), "9 11");
 }
 
+// n3 is cut off, and n2 has caught up with only the key's partition. Most slots therefore have no majority.
+TEST_F(AtomicOwners, OfASlotWithoutAMajorityLeaveNoKeyLocked) {
+  mail.watch(network());
+  replace_disk('2');
+  catch_up('2', "13");
+  isolate('3');
+  mail.open({.rounds = all()});
+
+  int expected = 0;
+  for (const char coordinator : {'4', '2', '1'}) {
+    ASSERT_EQ(write({Entry::update(kKey, {Operation::increment(1)}, {.bucket = "plain"})}, coordinator),
+              Status());
+    EXPECT_EQ(value(kKey, "plain"), cat(++expected));
+    EXPECT_EQ(at(coordinator).figures().at("atomic.slots"), 1);
+  }
+  EXPECT_GT(at('4').figures().at("atomic.attempts"), at('4').figures().at("atomic.commits"));
+}
+
+// The first commit is stored, but its answer is lost. The next ones are refused.
+TEST_F(AtomicOwners, ThatRefuseARepeatedCommitDoNotUndoTheFirst) {
+  hold("n4 commit");
+  const Call call = begin('4', atomic(transfer()));
+  hold("reply to n4");
+  release("n4 commit");
+  for (const char owner : {'1', '2', '3'}) at(owner).kill();
+  pass(5 * kSecond);
+  release("reply to n4");
+  EXPECT_FALSE(call->has_value());
+
+  for (const char owner : {'1', '2', '3'}) at(owner).start();
+
+  EXPECT_EQ(reply_to(call).status, Status());
+  EXPECT_EQ(balances(), "9 11");
+}
+
 // One write is committed before the move, and the other one has only one of its intents.
 TEST_F(AtomicOwners, HandOverIntentsAndDecisions) {
   hold("n4 apply g/b");
