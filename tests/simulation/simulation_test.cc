@@ -86,6 +86,18 @@ TEST(Simulation, TakesNoMemberForGoodBeforeTheConsistentBucketExists) {
   EXPECT_GT(gone_members, 0U);
 }
 
+TEST(Simulation, ChoosesNoCoreBeforeTheConsistentBucketExists) {
+  const SimulationSettings settings{.seed = 1, .nodes = 5, .consistent = true};
+  SimulatedRing ring(settings);
+  ring.found();
+  ASSERT_FALSE(ring.workload().ready());
+  EXPECT_TRUE(ring.nemesis().chosen_core().empty());
+
+  ring.pass(seconds(10));
+
+  EXPECT_FALSE(ring.nemesis().chosen_core().empty());
+}
+
 // long_links/bursts_test.cc shows why such nodes can't answer all the last reads.
 TEST(Simulation, GivesNoNodeTinyBoundsIfTheLinksAreLong) {
   for (const uint64_t seed : {7700109, 7700130}) {

@@ -98,9 +98,10 @@ void Nemesis::make_peace() {
   give_doors_back();
 }
 
+// There is no core either while the clients wait for a feature, because every member must report it.
 Machines Nemesis::chosen_core() const {
   const Ring* newest = last_chosen();
-  if (newest == nullptr) return {};
+  if (newest == nullptr || setting_.needs_all_members()) return {};
   Machines candidates;
   for (SimulatedNode* node : setting_.nodes) {
     if (!is_gone(*node) && newest->description().find_member(node->node()) != nullptr)

@@ -138,6 +138,8 @@ void Workload::create_bucket(uint32_t client, const BucketInfo& bucket) {
       if (++buckets_made_; ready()) schedule_next();
       return;
     }
+    world_.trace.remark(world_.events.now(), clients_[client]->name(), "workload",
+                        cat("can't create the bucket ", bucket.name, ": ", reply.status.to_string()));
     // A client that names a site which is not there yet would get INVALID_ARGUMENT too.
     const size_t clients = has_sites() ? settings_.nodes.size() : clients_.size();
     world_.events.after(kBucketPause, [=, this] { create_bucket((client + 1) % clients, bucket); });
