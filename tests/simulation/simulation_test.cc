@@ -98,6 +98,39 @@ TEST(Simulation, ChoosesNoCoreBeforeTheConsistentBucketExists) {
   EXPECT_FALSE(ring.nemesis().chosen_core().empty());
 }
 
+bool loses_majority(const SiteLayout& layout) {
+  uint32_t fated = 0;
+  for (uint32_t i = 0; i < layout.first_members; ++i)
+    fated += layout.machines[i].site.name == layout.fated_site ? 1 : 0;
+  return layout.fate == SiteLayout::Fate::kDies && 2 * fated >= layout.first_members;
+}
+
+TEST(Simulation, ForcesTheRingAgainIfACrashHasLostIt) {
+  SimulationSettings settings{.seed = 1, .sites = true};
+  settings.layout = "3+3";
+  settings.faults = *faults_from("members,gone");
+  while (!loses_majority(SimulatedRing(settings).sites()->layout())) ++settings.seed;
+  SimulatedRing ring(settings);
+  const auto comes_true = [&ring](const auto& condition, Duration step = std::chrono::milliseconds(50)) {
+    for (const Time end = ring.now() + seconds(100); ring.now() < end && !condition();) ring.pass(step);
+    return condition();
+  };
+  ring.found();
+  ring.sites()->begin(ring.strikes(), seconds(1));
+  const SiteOperator& site_operator = ring.sites()->site_operator();
+  ASSERT_TRUE(comes_true([&] { return site_operator.is_removing_site(); }));
+
+  ASSERT_TRUE(comes_true([&] { return ring.newest_ring()->description().lineage != 1; },
+                         std::chrono::microseconds(20)));
+  for (const auto& node : ring.nodes()) {
+    if (node->running()) node->cut_power();
+  }
+  ASSERT_TRUE(comes_true([&] { return ring.newest_ring() != nullptr; }));
+  ASSERT_EQ(ring.newest_ring()->description().lineage, 1U);
+
+  EXPECT_TRUE(comes_true([&] { return !site_operator.is_removing_site(); }));
+}
+
 // long_links/bursts_test.cc shows why such nodes can't answer all the last reads.
 TEST(Simulation, GivesNoNodeTinyBoundsIfTheLinksAreLong) {
   for (const uint64_t seed : {7700109, 7700130}) {

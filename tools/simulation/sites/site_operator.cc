@@ -16,6 +16,13 @@ bool has_table(const Layout& layout, const std::string& site) {
   return site_named(layout, site).number != kNoSite;
 }
 
+uint64_t newest_epoch_held_by(const Machines& nodes) {
+  uint64_t newest = 0;
+  for (const SimulatedNode* node : nodes)
+    newest = std::max(newest, node->life() == nullptr ? node->epoch() : node->life()->ring().epoch());
+  return newest;
+}
+
 }  // namespace
 
 SiteOperator::SiteOperator(World& world, const SiteLayout& layout, Machines nodes, const RingHistory& rings,
@@ -30,13 +37,14 @@ void SiteOperator::look() {
   world_.events.after(world_.up_to(kOperatorPauseMax), [this] { look(); });
 }
 
-// A ring that is forced at such a node has an epoch that no other ring has.
+// A ring that is forced at such a node has an epoch that no node holds. A forced ring is lost if its node
+// crashes before storing it, and must then be forced again.
 SimulatedNode* SiteOperator::anybody_up_to_date() const {
+  if (rings_.newest() == nullptr) return nullptr;
+  const uint64_t newest = std::min(rings_.newest()->epoch(), newest_epoch_held_by(nodes_));
   Machines able;
   for (SimulatedNode* node : nodes_) {
-    if (node->serving() && !node->frozen() && rings_.newest() != nullptr &&
-        node->life()->ring().epoch() >= rings_.newest()->epoch())
-      able.push_back(node);
+    if (node->serving() && !node->frozen() && node->life()->ring().epoch() >= newest) able.push_back(node);
   }
   return able.empty() ? nullptr : able[world_.random.below(able.size())];
 }
@@ -100,9 +108,7 @@ bool SiteOperator::may_lose_site(const Ring& ring) const {
 // The checkers know rings by their epochs, so the survivors must not give one of the dead site's epochs to
 // another ring.
 bool SiteOperator::survivor_keeps_newest_ring() const {
-  uint64_t newest = rings_.newest()->epoch();
-  for (const SimulatedNode* node : nodes_)
-    newest = std::max(newest, node->life() == nullptr ? node->epoch() : node->life()->ring().epoch());
+  const uint64_t newest = std::max(rings_.newest()->epoch(), newest_epoch_held_by(nodes_));
   return std::any_of(nodes_.begin(), nodes_.end(), [&](const SimulatedNode* node) {
     if (node->site() == layout_.fated_site || !node->serving() || node->member_state().epoch < newest)
       return false;
