@@ -25,6 +25,9 @@ def leave(cluster, *names):
 def join(cluster, *numbers):
     """One after another, by themselves."""
     joiners = [cluster.add(number).launch() for number in numbers]
+    # A joiner is ready only when its turn has come, and the turns come in any order.
+    for turn in range(1, len(joiners) + 1):
+        wait_until(lambda: sum(bool(joiner.out()) for joiner in joiners) >= turn, f"the start of join {turn}")
     for joiner in joiners:
         joiner.wait_ready()
     wait_joined(cluster["n1"], 300)
