@@ -41,6 +41,8 @@ set_tests_properties(simulation_atomic_seeds simulation_atomic_liveness_seeds si
   PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+# In this run, a pull is still under way when the copies become equal.
+add_test(NAME simulation_late_pull COMMAND kvsim --seed 9331466 --minutes 0.5 --updates --long-links --mirrors --atomic --shrink 0)
 foreach(tls IN ITEMS ca pki enable secret)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)

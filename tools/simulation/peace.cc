@@ -32,7 +32,9 @@ constexpr double kTwoRounds = 2.6;
 constexpr uint64_t kExpiresSoonMs = 45'000;
 // Marks of what rounds have found are always on their way to the disk.
 constexpr size_t kStagedBytesAtRest = size_t{64} << 10;
-constexpr const char* kFiguresOfRest[] = {"rounds.differences", "rounds.keys_received", "get.read_repairs"};
+constexpr Duration kPullEndsWithin = seconds(1);
+constexpr const char* kKeysReceived = "rounds.keys_received";
+constexpr const char* kFiguresOfRest[] = {"rounds.differences", kKeysReceived, "get.read_repairs"};
 // Of a node at rest: each client, both channels of each other node both ways, and what is just replaced.
 constexpr size_t kConnectionsPerPeer = 6;
 
@@ -63,10 +65,17 @@ void Peace::demand() {
   const bool has_mirrors = ring_.watch_load() != nullptr && ring_.watch_load()->has_mirrors();
   if (has_mirrors) ring_.watch_load()->set_keeping_views(true);
   converge();
-  const Statistics converged = convergence_figures();
+  Statistics converged = convergence_figures();
   const Duration two_rounds(
       static_cast<int64_t>(kTwoRounds * static_cast<double>(ring_.round_interval().count())));
-  ring_.pass(has_mirrors ? std::max(two_rounds, kMirrorsCatchUp) : two_rounds);
+  const Duration rest = has_mirrors ? std::max(two_rounds, kMirrorsCatchUp) : two_rounds;
+  // A pull may have found its differences just before the copies became equal, and still receive those keys.
+  const Duration for_last_pulls = std::min(kPullEndsWithin, rest / 2);
+  ring_.pass(for_last_pulls);
+  for (const auto& [name, figure] : convergence_figures()) {
+    if (name.starts_with(kKeysReceived)) converged[name] = figure;
+  }
+  ring_.pass(rest - for_last_pulls);
   if (has_mirrors) {
     ring_.watch_load()->set_keeping_views(false);
     ring_.end_waits();
