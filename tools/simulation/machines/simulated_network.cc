@@ -152,6 +152,11 @@ void SimulatedHost::close(ConnectionId connection) {
 
 // ---- between machines
 
+// A stalled segment owns its receiver, so the two ends of a cut connection can keep each other alive.
+SimulatedNetwork::~SimulatedNetwork() {
+  for (const EndPointer& from : stalled_) from->stalled.clear();
+}
+
 void SimulatedNetwork::cut(const Way& way) {
   ++conditions_[way].cuts;
   world_.trace.add(world_.events.now(), way.from, "is cut from", way.to);

@@ -137,6 +137,7 @@ class SimulatedHost final : public Transport {
 class SimulatedNetwork {
  public:
   explicit SimulatedNetwork(World& world) : world_(world) {}
+  ~SimulatedNetwork();
 
   // Nothing that `from` sends reaches `to`. Cuts add up: each is to be healed.
   struct Way {
