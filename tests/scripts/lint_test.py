@@ -98,7 +98,14 @@ class Lint(unittest.TestCase):
 
     def test_a_leak_outside_std_any_is_reported(self):
         self.write("node/leak.cc", "int leak() {\n  int* number = new int(1);\n  return *number;\n}\n")
-        self.assertIn("NewDeleteLeaks", self.assert_failing("clang-tidy"))
+        self.assert_failing()
+        self.assertIn("NewDeleteLeaks", self.assert_failing("clang-tidy", mode="tidy"))
+
+    def test_only_tidy_has_the_slow_checks_in_sources_and_tests(self):
+        for name in ("node/a.cc", "tests/a_test.cc"):
+            self.write(name, "int __reserved = 0;\n")
+        self.assert_failing()
+        self.assertEqual(self.assert_failing("clang-tidy", mode="tidy").count("[bugprone-reserved-identifier"), 2)
 
     def test_clang_format_checks_exempt_files_too(self):
         self.write("node/half.cc", CLEAN_CPP.replace(" / ", "/"))
@@ -133,20 +140,20 @@ class Lint(unittest.TestCase):
         self.assert_failing("shellcheck")
 
     def test_findings_in_an_exempt_header_are_not_reported_through_a_new_file(self):
-        # The analyzer's finding lies in the header, and the path that leads to it begins in the new file.
-        self.write("node/old.h", INTEGER_DIVISION + "inline int load(const int* place) { return *place; }\n")
-        self.write("node/new.cc", '#include "node/old.h"\n\nint crash() { return load(nullptr); }\n')
+        # The second finding lies in the header, and has a note in the new file.
+        self.write("node/old.h", INTEGER_DIVISION + "namespace old {\nstruct Ring;\n}\n")
+        self.write("node/new.cc", '#include "node/old.h"\n\nstruct Ring {};\n')
         self.exempt("node/old.h")
         self.assert_failing()
         self.exempt()
-        self.assertIn("NullDereference", self.assert_failing("clang-tidy"))
+        self.assertRegex(self.assert_failing("clang-tidy"), r"(?s)forward-declaration-namespace.*new.cc:\S+ note")
 
     def test_sources_that_are_checked_together_keep_their_findings(self):
         self.write("node/a.cc", INTEGER_DIVISION)
-        self.write("node/b.cc", "int crash() {\n  int* place = nullptr;\n  return *place;\n}\n")
+        self.write("node/b.cc", INTEGER_DIVISION.replace("half", "b"))
         findings = self.assert_failing("clang-tidy")
         self.assertRegex(findings, r"node/a.cc:.*bugprone-integer-division")
-        self.assertRegex(findings, r"node/b.cc:.*NullDereference")
+        self.assertRegex(findings, r"node/b.cc:.*bugprone-integer-division")
 
     def test_sources_whose_local_names_clash_are_checked_alone(self):
         for name in "ab":

@@ -21,9 +21,15 @@ SCRATCH = Path("build/lint")
 GENERATED = "<generated>/"  # stands for that folder in the cache
 FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL")
 C_FLAGS = ("-xc", "-std=c99", "-Iinclude")
-SOURCES_TOGETHER_MAX = 12
+SOURCES_TOGETHER_MAX = 40
+TESTS_TOGETHER_MAX = 12  # Their local names clash more often, and a group with a clash is parsed again.
 # Tests run all their paths anyway, and the static analyzer would follow every assertion into GoogleTest.
-TEST_CHECKS = "--checks=-clang-analyzer-*"
+ANALYZER = ("clang-analyzer-*",)
+# These take about nine tenths of clang-tidy's time, so only a thorough run has them.
+SLOW_CHECKS = (*ANALYZER, "readability-redundant-*", "misc-unused-using-decls", *(f"bugprone-{name}" for name in (
+    "reserved-identifier", "stringview-nullptr", "suspicious-string-compare", "infinite-loop", "sizeof-expression",
+    "assert-side-effect", "multiple-statement-macro", "suspicious-semicolon",
+    "implicit-widening-of-multiplication-result", "not-null-terminated-result")))
 
 ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 FINDING = re.compile(r"^(?:(.+?):\d+:\d+: )?(?:warning|error): .*\[([\w.,-]+)\]$", re.MULTILINE)
@@ -56,11 +62,12 @@ def groups_of(files: Sequence[Path]) -> list[list[Path]]:
 
     groups: list[list[Path]] = []
     for paths in sorted(folders.values(), key=source_count, reverse=True):
-        while source_count(paths) > SOURCES_TOGETHER_MAX:
-            groups.append(paths[:SOURCES_TOGETHER_MAX])
-            paths = paths[SOURCES_TOGETHER_MAX:]
+        most = TESTS_TOGETHER_MAX if paths[0].parts[0] == "tests" else SOURCES_TOGETHER_MAX
+        while source_count(paths) > most:
+            groups.append(paths[:most])
+            paths = paths[most:]
         for group in groups:
-            if module_of(group[0]) == module_of(paths[0]) and source_count(group + paths) <= SOURCES_TOGETHER_MAX:
+            if module_of(group[0]) == module_of(paths[0]) and source_count(group + paths) <= most:
                 group.extend(paths)
                 break
         else:
@@ -70,11 +77,12 @@ def groups_of(files: Sequence[Path]) -> list[list[Path]]:
 
 
 class ClangTidy:
-    def __init__(self, exempt: set[Path], protos: Sequence[Path], together: bool) -> None:
+    def __init__(self, exempt: set[Path], protos: Sequence[Path], together: bool, thorough: bool) -> None:
         """Findings in `exempt` files are dropped. The checked files may include the headers of `protos`."""
         self._exempt = exempt
         self._protos = protos
         self._together = together
+        self._thorough = thorough
         self._states: dict[str, str] = {}
         self._cache = LintCache(user_cache_folder(), self._state_of)
         self._generated = Path()
@@ -123,16 +131,16 @@ class ClangTidy:
     def _unit_of(self, group: Sequence[Path]) -> Path:
         if len(group) == 1:
             return group[0]
-        # The static analyzer looks into included sources only if the name of the main file has this word.
-        unit = SCRATCH / self._generated.name / f"UnifiedSource-{'-'.join(group[0].parts)}.cc"
+        unit = SCRATCH / self._generated.name / f"group-{'-'.join(group[0].parts)}.cc"
         unit.write_text("".join(f'#include "{path}"\n' for path in group))
         return unit
 
     def _findings_in(self, group: Sequence[Path]) -> list[str]:
         path = group[0]
         flags = C_FLAGS if path.suffix == ".c" else FLAGS
+        off = SLOW_CHECKS if not self._thorough else ANALYZER if path.parts[0] == "tests" else ()
         run = subprocess.run(["clang-tidy", "--quiet", r"--header-filter=\.(h|cc)$",
-                              *([TEST_CHECKS] if path.parts[0] == "tests" else []), str(self._unit_of(group)),
+                              "--checks=" + ",".join(f"-{check}" for check in off), str(self._unit_of(group)),
                               "--", "-H", *flags, "-isystem", str(self._generated)],
                              capture_output=True, text=True, errors="replace", check=False)
         heads = list(FINDING.finditer(run.stdout))
@@ -170,7 +178,7 @@ class ClangTidy:
 
     def _key_of(self, path: Path) -> str:
         files = [*self._settings_of(path), path]
-        return " ".join([self._tool, str(self._together),
+        return " ".join([self._tool, str(self._together), str(self._thorough),
                          *(f"{file} {self._state_of(str(file))}" for file in files)])
 
     @staticmethod

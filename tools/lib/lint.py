@@ -137,9 +137,7 @@ class Checks:
         return all(results)
 
     def clang_tidy(self) -> bool:
-        files = [path for path in self._new if is_cpp(path)]
-        files = [path for path in files if not self._is_checked_with_its_source(path)]
-        return self._tidy(files, self._exempt, together=True)
+        return self._tidy(self._new, self._exempt, together=True, thorough=False)
 
     def _is_checked_with_its_source(self, path: Path) -> bool:
         """A source that includes its header first reports the header's findings."""
@@ -148,13 +146,17 @@ class Checks:
             return False
         return re.findall(r"^#include (\S+)", source.read_text(), re.MULTILINE)[:1] == [f'"{path}"']
 
-    def clang_tidy_without_exemptions(self) -> bool:
-        files = [path for path in self._all if path.suffix in (".cc", ".h") and not is_test(path)]
-        return self._tidy([path for path in files if not self._is_checked_with_its_source(path)], set())
+    def thorough_clang_tidy(self) -> bool:
+        """Checks each source alone, exempt or not. Of the tests, it checks those that are not exempt."""
+        sources = [path for path in self._all if not is_test(path)]
+        tests = [path for path in self._new if is_test(path)]
+        return all([self._tidy(sources, set(), together=False, thorough=True),
+                    self._tidy(tests, self._exempt, together=True, thorough=True)])
 
-    def _tidy(self, files: Sequence[Path], exempt: set[Path], together: bool = False) -> bool:
+    def _tidy(self, files: Sequence[Path], exempt: set[Path], *, together: bool, thorough: bool) -> bool:
+        files = [path for path in files if is_cpp(path) and not self._is_checked_with_its_source(path)]
         protos = [path for path in self._all if path.suffix == ".proto"]
-        return ClangTidyWithoutFalseLeaks(exempt, protos, together).check(files)
+        return ClangTidyWithoutFalseLeaks(exempt, protos, together, thorough).check(files)
 
 
 MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
@@ -162,7 +164,7 @@ MODES: dict[str, dict[str, Callable[[Checks], bool]]] = {
              "mypy": Checks.mypy, "shellcheck": Checks.shellcheck, "eslint": Checks.eslint, "tsc": Checks.tsc,
              "gofmt": Checks.gofmt, "go-vet": Checks.go_vet, "clang-tidy": Checks.clang_tidy},
     "format": {"clang-format": Checks.clang_format},
-    "tidy": {"clang-tidy": Checks.clang_tidy_without_exemptions},
+    "tidy": {"clang-tidy": Checks.thorough_clang_tidy},
 }
 
 
