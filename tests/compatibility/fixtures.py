@@ -6,6 +6,8 @@ import unittest
 from old_release import VersionedCluster
 from processes import reserve_ports, wait_hints_drained, wait_until
 
+ANONYMOUSLY = ("unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname ringkv-fixture && exec "$@"', "sh")
+
 
 def reserve_fixed_ports(ports):
     """The nodes of a fixture remember each other's addresses. free_ports() never returns ports from 30,000 on."""
@@ -18,8 +20,7 @@ class AnonymousCluster(VersionedCluster):
     def add(self, number, version=None):
         node = super().add(number, version)
         command = node.command
-        node.command = lambda *flags: ["unshare", "--map-root-user", "--uts", "sh", "-c",
-                                       'hostname ringkv-fixture && exec "$@"', "sh", *command(*flags)]
+        node.command = lambda *flags: [*ANONYMOUSLY, *command(*flags)]
         return node
 
 

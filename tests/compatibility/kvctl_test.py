@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_1, V0_2, V0_3, VersionedCluster, program
+from old_release import NEW, V0_1, V0_2, V0_3, V0_4, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
@@ -239,6 +239,10 @@ class KvctlOf020(KvctlOf010):
 
 class KvctlOf030(KvctlOf010):
     old = V0_3
+
+
+class KvctlOf040(KvctlOf010):
+    old = V0_4
 
 
 class Comparison(unittest.TestCase):

@@ -9,7 +9,7 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_1, V0_2, V0_3, VersionedCluster
+from old_release import NEW, V0_1, V0_2, V0_3, V0_4, VersionedCluster
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -103,6 +103,10 @@ class UpgradeFrom030(unittest.TestCase):
                 cluster.wait_all_up()
                 self.assertFalse(n1.json("repair")["partial"])
                 self.assertEqual(statistic(n1, n3, "store.keys"), len(BEFORE))
+
+
+class UpgradeFrom040(UpgradeFrom030):
+    old = V0_4
 
 
 class UpgradeFrom020(UpgradeFrom030):
