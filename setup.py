@@ -30,10 +30,10 @@ def build_library() -> Path:
     if not shutil.which("cmake"):
         raise SystemExit("ringkv needs CMake and a C++ compiler. `tools/install-packages` installs or lists them.")
     folder = ROOT / BUILD / "cmake"
-    jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(len(os.sched_getaffinity(0)))
-    generator = ["-G", "Ninja"] if shutil.which("ninja") and not (folder / "CMakeCache.txt").exists() else []
-    subprocess.run(["cmake", "-S", str(ROOT), "-B", str(folder), *generator, "-DCMAKE_BUILD_TYPE=Release",
-                    "-DRINGKV_BUILD_TOOLS=OFF", "-DRINGKV_BUILD_TESTS=OFF", "-DRINGKV_WERROR=OFF"], check=True)
+    generator = "Ninja" if shutil.which("ninja") and not (folder / "Makefile").exists() else "Unix Makefiles"
+    subprocess.run(["cmake", "--preset", "dist", "-B", str(folder), "-G", generator, "-DRINGKV_BUILD_TOOLS=OFF",
+                    "-DRINGKV_BUILD_TESTS=OFF"], cwd=ROOT, check=True)
+    jobs, = re.findall(r"^RINGKV_JOBS:\w+=(\d+)", (folder / "CMakeCache.txt").read_text(), re.M)
     subprocess.run(["cmake", "--build", str(folder), "--target", "ringkv_shared", "--parallel", jobs], check=True)
     return folder / "lib" / SONAME
 

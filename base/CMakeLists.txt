@@ -1,4 +1,4 @@
-ringkv_room(base ARROWS util APART ring/plan_step.cc security/secret_tokens.cc)
+ringkv_room(base ARROWS util)
 target_sources(ringkv_base PRIVATE ${RINGKV_VERSION_SOURCE})
 set_source_files_properties(${RINGKV_VERSION_SOURCE} PROPERTIES GENERATED TRUE)
 add_dependencies(ringkv_base ringkv_version)

@@ -1,9 +1,22 @@
 # The static and the shared library. Both are linked from the same objects.
 get_property(modules GLOBAL PROPERTY RINGKV_MODULES)
+if(RINGKV_LARGE_UNITS)
+  get_property(sources GLOBAL PROPERTY RINGKV_LARGE_SOURCES)
+  if(RINGKV_QUICK_BUILD)
+    # This also puts the unit `main` first in the archive, so that a linker takes the other optimised units before `cold`.
+    list(PREPEND sources ${CMAKE_CURRENT_LIST_DIR}/optimised_strings.cc)
+  endif()
+  add_library(ringkv_units OBJECT EXCLUDE_FROM_ALL ${sources})
+  ringkv_unity(ringkv_units)
+  target_include_directories(ringkv_units SYSTEM PRIVATE ${PROJECT_BINARY_DIR}/generated ${RINGKV_XXHASH_INCLUDE_DIR})
+  target_link_libraries(ringkv_units PRIVATE ringkv_wire ringkv::dependencies Boost::headers nlohmann_json::nlohmann_json)
+  list(PREPEND modules ringkv_units)
+endif()
 list(TRANSFORM modules REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
 
 add_library(ringkv STATIC ${objects})
 target_link_libraries(ringkv PUBLIC ringkv::dependencies)
+ringkv_link_first(ringkv "$<TARGET_OBJECTS:ringkv_units>;$<TARGET_OBJECTS:ringkv_wire>")
 
 add_library(ringkv_shared SHARED ${objects})
 target_link_libraries(ringkv_shared PRIVATE ringkv::shared_dependencies)

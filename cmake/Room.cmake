@@ -1,18 +1,26 @@
-# ringkv_room(NAME ARROWS … [APART …] [EXCEPT …]): a module is an object library of all sources below its folder, EXCEPT
+# ringkv_room(NAME ARROWS … [EXCEPT …]): a module is an object library of all sources below its folder, EXCEPT
 # the given ones. ARROWS are the modules that it may include; tests/layering_test.cc checks them too, since include
-# paths alone don't stop a reversed arrow. APART: see ringkv_unity. HEADERS names a target of ringkv_precompiled_headers.
+# paths alone don't stop a reversed arrow. HEADERS names a target of ringkv_precompiled_headers.
 function(ringkv_room name)
-  cmake_parse_arguments(ROOM "" "HEADERS" "ARROWS;APART;EXCEPT" ${ARGN})
+  cmake_parse_arguments(ROOM "" "HEADERS" "ARROWS;EXCEPT" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   list(REMOVE_ITEM sources ${ROOM_EXCEPT})
-  add_library(ringkv_${name} OBJECT EXCLUDE_FROM_ALL ${sources})
+  if(RINGKV_LARGE_UNITS)
+    # Large units span modules (Libraries.cmake). The module keeps its generated sources, and CMake needs at least one.
+    set_property(GLOBAL APPEND PROPERTY RINGKV_LARGE_SOURCES ${sources})
+    file(CONFIGURE OUTPUT empty.cc CONTENT "")
+    add_library(ringkv_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
+    set_target_properties(ringkv_${name} PROPERTIES UNITY_BUILD OFF)
+  else()
+    add_library(ringkv_${name} OBJECT EXCLUDE_FROM_ALL ${sources})
+    ringkv_unity(ringkv_${name})
+  endif()
   set_property(GLOBAL APPEND PROPERTY RINGKV_MODULES ringkv_${name})
   target_include_directories(ringkv_${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
   if(NOT ROOM_HEADERS)
     set(ROOM_HEADERS ringkv_headers)
   endif()
   target_precompile_headers(ringkv_${name} REUSE_FROM ${ROOM_HEADERS})
-  ringkv_unity(ringkv_${name} APART ${ROOM_APART})
   foreach(arrow IN LISTS ROOM_ARROWS)
     target_link_libraries(ringkv_${name} PUBLIC ringkv_${arrow})
   endforeach()

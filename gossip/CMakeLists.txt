@@ -1,1 +1,1 @@
-ringkv_room(gossip ARROWS base APART older_copy.cc)
+ringkv_room(gossip ARROWS base)

@@ -1,9 +1,7 @@
 file(GLOB with_lua CONFIGURE_DEPENDS doors/resp/scripts/lua_*.cc)
 set(without_lua ${CMAKE_CURRENT_SOURCE_DIR}/doors/resp/scripts/no_lua.cc)
-ringkv_room(node ARROWS client wire runtime gossip replication storage base APART membership/newcomers.cc
+ringkv_room(node ARROWS client wire runtime gossip replication storage base
   HEADERS ringkv_node_headers EXCEPT ${with_lua} ${without_lua})
-# One of its local names is also declared in the precompiled headers.
-set_source_files_properties(membership/newcomers.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 target_link_libraries(ringkv_node PRIVATE nlohmann_json::nlohmann_json)
 ringkv_embed(ringkv_node embedded_openapi_file doors/http/openapi.json)
 file(GLOB console_files CONFIGURE_DEPENDS ../console/*.html ../console/*.css ../console/*.js ../console/*.svg)

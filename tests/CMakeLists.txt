@@ -1,7 +1,7 @@
 find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
-set(test_options ${RINGKV_LITTLE_OPTIMISATION} $<$<CONFIG:Release>:-g0>)
+set(test_options -O1 $<$<CONFIG:Release>:-g0>)
 function(ringkv_test_headers target)
   ringkv_precompiled_headers(${target} <gtest/gtest.h> ${ARGN})
   target_link_libraries(${target} PRIVATE GTest::gtest)
@@ -20,11 +20,12 @@ const char* source_tree() { return R"(@PROJECT_SOURCE_DIR@)"; }
 ]])
 add_library(ringkv_source_tree STATIC EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/source_tree.cc)
 
-# ringkv_test(NAME [SOURCES …] [LIBRARIES …] [APART …]): one test program, NAME_test, of all *_test.cc below the folder
-# or of SOURCES. `tools/test NAME` runs it. APART: see ringkv_unity. HEADERS names other precompiled headers.
-# MODULES are linked in place of the whole library.
+# ringkv_test(NAME [OPTIMISED] [SOURCES …] [LIBRARIES …]): one test program, NAME_test, of all *_test.cc below the folder
+# or of SOURCES. `tools/test NAME` runs it. HEADERS names other precompiled headers.
+# OPTIMISED is for tests that compute so much in their own code that optimising it saves time.
+# With small units, MODULES are linked in place of the whole library.
 function(ringkv_test name)
-  cmake_parse_arguments(TEST "" "HEADERS" "SOURCES;LIBRARIES;APART;MODULES" ${ARGN})
+  cmake_parse_arguments(TEST "OPTIMISED" "HEADERS" "SOURCES;LIBRARIES;MODULES" ${ARGN})
   if(NOT TEST_SOURCES)
     file(GLOB_RECURSE TEST_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
   endif()
@@ -33,17 +34,20 @@ function(ringkv_test name)
   endif()
   add_executable(${name}_test ${TEST_SOURCES})
   target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR})
-  if(NOT TEST_MODULES)
+  if(NOT TEST_MODULES OR RINGKV_LARGE_UNITS)
     set(TEST_MODULES ringkv)
   endif()
   target_link_libraries(${name}_test PRIVATE ${TEST_MODULES} ringkv_source_tree GTest::gtest GTest::gtest_main ${TEST_LIBRARIES})
   target_compile_options(${name}_test PRIVATE ${test_options})
+  if(NOT TEST_OPTIMISED)
+    target_compile_options(${name}_test PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
+  endif()
   set_target_properties(${name}_test PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   if(NOT TEST_HEADERS)
     set(TEST_HEADERS ringkv_test_headers)
   endif()
   target_precompile_headers(${name}_test REUSE_FROM ${TEST_HEADERS})
-  ringkv_unity(${name}_test APART ${TEST_APART})
+  ringkv_unity(${name}_test)
   add_test(NAME ${name} COMMAND ${name}_test)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600)
 endfunction()
@@ -82,13 +86,13 @@ endif()
 add_subdirectory(bench)
 add_subdirectory(scripts)
 
-# NAME_planted: the tests of a room once more, with the faults in the library that `--plant` sows (cmake/Plants.cmake).
-# planted_test.py has the test for each fault that the simulator's seeds don't find.
-if(RINGKV_BUILD_TOOLS)
+# NAME_planted: the objects of NAME_test, with a main function that takes `--plant`.
+if(RINGKV_BUILD_TOOLS AND RINGKV_PLANTS)
+  add_library(ringkv_planted_main OBJECT planted_main.cc)
+  target_link_libraries(ringkv_planted_main PUBLIC ringkv_simulation ringkv_source_tree GTest::gtest)
   foreach(room gossip replication node simulation)
-    add_executable(${room}_planted planted_main.cc $<TARGET_OBJECTS:${room}_test>)
-    target_include_directories(${room}_planted PRIVATE ${PROJECT_SOURCE_DIR})
-    target_link_libraries(${room}_planted PRIVATE ringkv_planted ringkv_simulation ringkv_source_tree GTest::gtest)
+    add_executable(${room}_planted $<TARGET_OBJECTS:${room}_test>)
+    target_link_libraries(${room}_planted PRIVATE ringkv_planted_main)
   endforeach()
   add_test(NAME planted COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py -v)
   set_tests_properties(planted PROPERTIES TIMEOUT 1800

@@ -154,8 +154,6 @@ std::vector<Include> includes_of(const std::string& file, std::istream& text) {
   return found;
 }
 
-std::string room_of(const std::string& path) { return path.substr(0, path.find('/')); }
-
 // Returns the row of kArrows that a file belongs to, or "" if there is none.
 std::string folder_of(const std::string& path) {
   fs::path folder = fs::path(path).parent_path();
@@ -238,27 +236,17 @@ TEST(Layering, CoresNameNoClockAndNoGlobalRandomness) {
   }
 }
 
-// A file that asks planted() is compiled a second time for kvsim, or its plants would never grow; a header's
-// code would be in other programs too.
-TEST(Layering, FilesWithPlantsAreCompiledForKvsimAlone) {
+// No flag, file or request may switch on a planted fault in kvnode or the library.
+TEST(Layering, OnlyTheSimulatorSwitchesAPlantOn) {
   const fs::path root = source_tree();
-  std::set<std::string> asking;
+  std::set<std::string> naming;
   for (const fs::path& path : sources(root)) {
-    const std::string file = fs::relative(path, root).string();
     std::ifstream text(path);
-    for (const Include& include : includes_of(file, text)) {
-      if (include.header == "base/plants.h" && room_of(file) != "tools") asking.insert(file);
+    for (std::string line; std::getline(text, line);) {
+      if (line.find("sown_plant") != std::string::npos) naming.insert(fs::relative(path, root).string());
     }
   }
-  std::set<std::string> planted;
-  std::ifstream list(root / "cmake/Plants.cmake");
-  const std::regex source("\\s*([a-z_/]+\\.(cc|h))");
-  std::smatch match;
-  for (std::string line; std::getline(list, line);) {
-    if (std::regex_match(line, match, source)) planted.insert(match[1]);
-  }
-  EXPECT_EQ(asking, planted);
-  for (const std::string& file : asking) EXPECT_FALSE(file.ends_with(".h")) << file;
+  EXPECT_EQ(naming, (std::set<std::string>{"base/plants.h", "tools/simulation/plants.cc"}));
 }
 
 // The test itself can fail: each rule refuses its planted fault.

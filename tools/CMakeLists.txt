@@ -1,6 +1,24 @@
 find_package(CLI11 2.1 REQUIRED)
 find_path(RINGKV_TOML_INCLUDE_DIR toml++/toml.h REQUIRED)
 
+# ringkv_tool(NAME MAIN [APART PATTERN]): the program NAME, and the library ringkv_NAME of the other sources below its folder.
+function(ringkv_tool name main)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${name}/*.cc)
+  list(REMOVE_ITEM sources ${main})
+  add_library(ringkv_${name} STATIC ${sources})
+  target_link_libraries(ringkv_${name} PUBLIC ringkv_command_line nlohmann_json::nlohmann_json)
+  target_precompile_headers(ringkv_${name} REUSE_FROM ringkv_headers)
+  ringkv_unity(ringkv_${name} ${ARGN})
+  ringkv_link_first(ringkv_${name} $<TARGET_OBJECTS:ringkv_${name}>)
+
+  add_executable(${name} ${main})
+  target_link_libraries(${name} PRIVATE ringkv_${name})
+endfunction()
+
+# Ninja starts the targets in this order, and kvctl takes longest.
+ringkv_tool(kvctl kvctl/main.cc)
+target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats PRIVATE OpenSSL::SSL)
+
 # Everything but the mains, so that tests can link it. CLI11, nlohmann-json and toml++ are slow to compile: few files
 # meet each.
 file(GLOB common CONFIGURE_DEPENDS common/*.cc)
@@ -8,8 +26,7 @@ list(FILTER common EXCLUDE REGEX "/allocator\\.cc$")
 add_library(ringkv_command_line STATIC ${common})
 target_include_directories(ringkv_command_line PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_command_line PUBLIC ringkv $<BUILD_INTERFACE:CLI11::CLI11>)
-target_compile_options(ringkv_command_line PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
-ringkv_unity(ringkv_command_line APART common/processes.cc)
+ringkv_unity(ringkv_command_line)
 
 # The files that kvctl loads and dumps. Without libcsv, kvctl can't load CSV or TSV.
 file(GLOB formats CONFIGURE_DEPENDS formats/*.cc)
@@ -17,6 +34,7 @@ add_library(ringkv_formats STATIC ${formats})
 target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json)
 target_precompile_headers(ringkv_formats REUSE_FROM ringkv_headers)
 ringkv_unity(ringkv_formats)
+ringkv_link_first(ringkv_formats $<TARGET_OBJECTS:ringkv_formats>)
 # The compiler is asked, because find_path could offer the system's headers to a toolchain that has its own.
 include(CheckCXXSymbolExists)
 block()
@@ -31,55 +49,24 @@ else()
   unset(RINGKV_HAS_LIBCSV CACHE)  # Look again next time.
 endif()
 
-# ringkv_tool(NAME MAIN [APART …]): the program NAME, and the library ringkv_NAME of the other sources below its folder.
-# The files that define its flags are the only ones that include CLI11. They form one unit with little optimisation.
-function(ringkv_tool name main)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${name}/*.cc)
-  list(REMOVE_ITEM sources ${main})
-  set(flags ${sources})
-  list(FILTER flags INCLUDE REGEX "/flag[a-z_]*\\.cc$")
-  list(REMOVE_ITEM sources ${flags})
-
-  add_library(ringkv_${name}_flags OBJECT ${flags})
-  target_link_libraries(ringkv_${name}_flags PRIVATE ringkv_command_line)
-  target_compile_options(ringkv_${name}_flags PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
-  ringkv_unity(ringkv_${name}_flags)
-
-  add_library(ringkv_${name} STATIC ${sources})
-  target_link_libraries(ringkv_${name} PUBLIC ringkv_command_line nlohmann_json::nlohmann_json)
-  target_precompile_headers(ringkv_${name} REUSE_FROM ringkv_headers)
-  ringkv_unity(ringkv_${name} ${ARGN})
-  target_sources(ringkv_${name} PRIVATE $<TARGET_OBJECTS:ringkv_${name}_flags>)
-
-  add_executable(${name} ${main})
-  target_link_libraries(${name} PRIVATE ringkv_${name})
-endfunction()
-
 ringkv_tool(kvnode kvnode.cc)
-target_compile_options(ringkv_kvnode PRIVATE ${RINGKV_LITTLE_OPTIMISATION})  # settings and signals
-# GCC 13 and later refuse a precompiled header of another optimisation level.
-set_target_properties(ringkv_kvnode PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_include_directories(ringkv_kvnode SYSTEM PRIVATE ${RINGKV_TOML_INCLUDE_DIR})
-ringkv_tool(kvctl kvctl/main.cc APART kvctl/text/transfers_text.cc kvctl/redis/command_usage.cc)
-target_link_libraries(ringkv_kvctl PUBLIC ringkv_formats PRIVATE OpenSSL::SSL)
-ringkv_tool(kvbench kvbench/main.cc APART kvbench/compare/redis.cc)
+ringkv_tool(kvbench kvbench/main.cc)
 
 # The simulator stands on the cores, not on the public face. Users link it to run workloads of their own:
 # include/ringkv/simulation.h.
 file(GLOB_RECURSE simulation CONFIGURE_DEPENDS simulation/*.cc)
 add_library(ringkv_simulation STATIC ${simulation})
 target_precompile_headers(ringkv_simulation REUSE_FROM ringkv_node_headers)
-ringkv_unity(ringkv_simulation APART simulation/core_progress.cc simulation/seed_flags.cc
-  simulation/machines/simulated_client.cc simulation/machines/simulated_engine.cc simulation/nemesis/twin.cc simulation/workload/cold_keys.cc)
-set_source_files_properties(simulation/seed_flags.cc PROPERTIES
-  COMPILE_OPTIONS ${RINGKV_LITTLE_OPTIMISATION} SKIP_PRECOMPILE_HEADERS ON)
+ringkv_unity(ringkv_simulation)
+ringkv_link_first(ringkv_simulation $<TARGET_OBJECTS:ringkv_simulation>)
 add_library(ringkv::simulation ALIAS ringkv_simulation)
 target_include_directories(ringkv_simulation PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
 target_link_libraries(ringkv_simulation PUBLIC ringkv INTERFACE $<LINK_ONLY:ringkv_command_line>)
 set_target_properties(ringkv_simulation PROPERTIES EXPORT_NAME simulation)
 set_target_properties(ringkv_command_line PROPERTIES EXPORT_NAME command_line)
 add_executable(kvsim kvsim.cc)
-target_link_libraries(kvsim PRIVATE ringkv_planted ringkv_simulation)
+target_link_libraries(kvsim PRIVATE ringkv_simulation)
 
 # Our own programs use jemalloc. A program that embeds ringkv chooses its own allocator, and sanitizers bring theirs.
 # An archive is preferred, because a put calls the allocator some hundred times.
@@ -109,7 +96,8 @@ foreach(tool kvnode kvbench kvsim)
 endforeach()
 
 # The placement laboratory stands on the ring code itself, not on the public face.
-ringkv_tool(ringlab ringlab/main.cc APART ringlab/bounded.cc ringlab/compare.cc ringlab/lookup.cc ringlab/spread.cc)
+# Two of its files have a local function `charts`, which is also the name of a field.
+ringkv_tool(ringlab ringlab/main.cc APART "/spread\\.cc$")
 target_link_libraries(ringkv_ringlab PUBLIC OpenSSL::Crypto)
 
 if(RINGKV_INSTALL)

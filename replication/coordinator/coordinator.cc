@@ -120,9 +120,8 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
     }
     // Only the node that the client has asked tries the next owner.
     declined.push_back(view.self());
-    first = is_forwarded || planted(Plant::kRefuseWhenFull)
-                ? std::nullopt
-                : view.first_owner(place.partition, scope.site, declined);
+    first = view.first_owner(place.partition, scope.site, declined);
+    if (is_forwarded || planted(Plant::kRefuseWhenFull)) first.reset();
   }
   if (first) return forwards_.start(arrival, {.body = std::move(put)}, *first, std::move(declined), outbox);
   if (refused.ok()) {

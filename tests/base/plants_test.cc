@@ -5,12 +5,13 @@
 namespace ringkv {
 namespace {
 
-// It is false while this is compiled, so that nothing of what it guards is left in a program that isn't
-// kvsim.
 TEST(Plants, NoneStandsInAProgramForUse) {
-  static_assert(!planted(Plant::kSkipFsync));
-  static_assert(!planted(Plant::kForgetPromise));
-  if constexpr (planted(Plant::kReuseActor)) FAIL();
+#define RINGKV_PLANT(enumerator, name, what, caught_by) planted(Plant::enumerator),
+  const bool switched_on[] = {
+#include "base/plant_table.inc"
+  };
+#undef RINGKV_PLANT
+  for (const bool on : switched_on) EXPECT_FALSE(on);
 }
 
 }  // namespace

@@ -25,6 +25,13 @@ class AddSubdirectory(InScratchFolder):
         self.assertEqual(re.findall(r"kvnode|kvctl|simulation|\w+_test\b", targets), [])
         self.assertNotIn("file(INSTALL", (self.scratch / "ringkv/cmake_install.cmake").read_text())
 
+    def test_it_keeps_the_parents_optimisation_and_has_no_planted_faults(self):
+        self.assertNotIn("ringkv_units", self.configure())
+        commands = self.configure("-DCMAKE_CXX_FLAGS=-Os", "-DRINGKV_BUILD_TOOLS=ON", "-DRINGKV_LARGE_UNITS=ON",
+                                  "-DRINGKV_QUICK_BUILD=ON", "-DRINGKV_PLANTS=ON")
+        self.assertIn("ringkv_units", commands)
+        self.assertEqual(set(re.findall(r" (-O\S*|-DRINGKV_PLANTS)", commands)), {"-Os"})
+
     def test_build_shared_libs_chooses_the_shared_library(self):
         commands = self.configure("-DBUILD_SHARED_LIBS=ON")
         self.assertIn("libringkv.so", commands)

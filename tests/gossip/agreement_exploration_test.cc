@@ -9,7 +9,7 @@
 namespace ringkv {
 namespace {
 
-uint64_t seeds() { return is_long_run() ? 200'000 : 20'000; }
+uint64_t seeds() { return is_long_run() ? 200'000 : seeds_to_run(20'000); }
 
 TEST(AgreementExploration, NeverTwoRingsOfOneEpochAndAMajorityAlwaysGetsOn) {
   AgreementCoverage coverage;

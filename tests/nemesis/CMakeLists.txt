@@ -7,8 +7,8 @@ add_executable(check_history check_history.cc)
 target_link_libraries(check_history PRIVATE ringkv_simulation nlohmann_json::nlohmann_json)
 target_compile_options(check_history PRIVATE ${RINGKV_LITTLE_OPTIMISATION})
 
-add_executable(kvnode_planted planted_node.cc ${PROJECT_SOURCE_DIR}/tools/kvnode.cc)
-target_link_libraries(kvnode_planted PRIVATE ringkv_planted ringkv_kvnode ringkv_simulation)
+add_executable(kvnode_planted planted_node.cc $<TARGET_OBJECTS:kvnode>)
+target_link_libraries(kvnode_planted PRIVATE ringkv_kvnode ringkv_simulation ${RINGKV_JEMALLOC})
 
 add_test(NAME nemesis COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/nemesis_test.py -v)
 set_tests_properties(nemesis PROPERTIES TIMEOUT 1500 PROCESSORS 2 COST 250 ENVIRONMENT

@@ -8,12 +8,11 @@ namespace {
 
 bool sow_from_environment() {
   const char* name = std::getenv("NEMESIS_PLANT");
-  const ringkv::Result<ringkv::Plant> plant = ringkv::simulation::plant_from(name == nullptr ? "" : name);
-  if (!plant.ok()) {
-    std::cerr << "kvnode_planted: " << plant.status().message() << '\n';
+  const ringkv::Status sown = ringkv::simulation::sow(name == nullptr ? "" : name);
+  if (!sown.ok()) {
+    std::cerr << "kvnode_planted: " << sown.message() << '\n';
     std::_Exit(2);
   }
-  ringkv::simulation::sow(*plant);
   return true;
 }
 

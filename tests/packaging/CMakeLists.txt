@@ -4,11 +4,11 @@ foreach(name container help_files settings)
   add_test(NAME packaging.${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py -v)
   set_tests_properties(packaging.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
 endforeach()
-# The packages are always made from the release build.
+# These tests build with the preset dist, so a sanitizer would add nothing to them.
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_test(NAME packages COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/packages_test.py -v)
   set_tests_properties(packages PROPERTIES TIMEOUT 3600 ENVIRONMENT "${environment}")
-  foreach(name release_tool release_files)
+  foreach(name dist release_tool release_files)
     add_test(NAME packaging.${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py -v)
     set_tests_properties(packaging.${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT "${environment}")
   endforeach()

@@ -34,10 +34,10 @@ DUMPED = {key: {value} for key, value in PAIRS.items()}
 def make_release_files(folder):
     """Leaves build/dist alone, because other suites use it at the same time."""
     targets = [f"{name}_static" for name in PROGRAMS]
-    subprocess.run([ROOT / "tools/build", *targets], check=True)
+    subprocess.run([ROOT / "tools/build", "--preset", "dist", *targets], check=True)
     subprocess.run([ROOT / "tools/build", "--preset", "arm64", *targets, *UNIT_TESTS], check=True)
-    native, cross = ([ROOT / "build" / preset / "static" / name for name in PROGRAMS]
-                     for preset in ("release", "arm64"))
+    native, cross = ([ROOT / "build" / tree / "static" / name for name in PROGRAMS]
+                     for tree in ("dist-tree", "arm64"))
     for part in ("tarball", "image"):
         output_of([sys.executable, "-B", "-m", "release", part, "1.2.3", folder, *native, "--arm64", *cross],
                   cwd=ROOT / "packaging")

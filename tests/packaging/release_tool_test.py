@@ -15,7 +15,7 @@ for name in {1}; do
 done"""
 STAND_INS = {
     "tools/install-packages": "",
-    "tools/build": STATIC_PROGRAMS.format("release", "kvnode kvctl kvbench", "false"),
+    "tools/build": STATIC_PROGRAMS.format("dist-tree", "kvnode kvctl kvbench", "false"),
     "tools/lib/profiled_build.sh": "",
     "path/cmake": STATIC_PROGRAMS.format("profiled", "kvnode", "true"),
     "tools/package": "mkdir -p build/packages; echo deb >build/packages/libringkv0.deb",
@@ -63,6 +63,8 @@ class Release(unittest.TestCase):
         self.assertEqual(self.calls, ["version", "package --no-install --no-profile"])
         self.release("wheel")
         self.assertIn("build-wheel --install-tools", self.calls)
+        self.assertEqual(self.calls[-2:], ["build --preset dist ringkv_shared",
+                                           "build-wheel build/dist-tree/lib/libringkv.so.0 build/releasing/files"])
         self.assertEqual(self.checked_files(), ["libringkv0.deb", "ringkv.whl"])
 
         self.release("wheel", VERSION="1.2.4")
@@ -90,6 +92,7 @@ class Release(unittest.TestCase):
     def test_the_tarball_has_the_profiled_kvnode_and_the_same_bytes_each_time(self):
         self.assertIn("tools/release sources", self.release("tarball"))
         self.assertEqual(self.calls.count("profiled_build.sh"), 1)
+        self.assertIn("build --preset dist kvnode_static kvctl_static kvbench_static", self.calls)
         tarball, = self.dist.glob("ringkv-1.2.3-git4-linux-*.tar.gz")
         first = tarball.read_bytes()
         subprocess.run(["tar", "--extract", "--file", tarball], cwd=self.root, check=True)

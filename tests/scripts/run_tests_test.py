@@ -76,6 +76,20 @@ class RunTests(unittest.TestCase):
         self.add_suite("base", f"print({GOOGLETEST_OUTPUT!r}); exit(1)")
         self.assertIn("failed: base: Sizes/Ring.Grows/1\n1 skipped\n", self.assert_ends_with("4 passed, 2 failed"))
 
+    def test_repetition_runs_with_all_or_by_name_and_is_listed_otherwise(self):
+        self.add_suite("cluster.one", "print('ok')")
+        self.add_suite("cluster.soak", "print('[  PASSED  ] 10 tests.')")
+        for names in ([], ["cluster"]):
+            self.assertIn("  soaks: cluster.soak\n1 passed", self.assert_ends_with("1 passed, 0 failed", *names))
+        self.assertNotIn("left out", self.assert_ends_with("11 passed, 0 failed", "--all"))
+        self.assert_ends_with("11 passed, 0 failed", "cluster", "cluster.soak")
+        self.assert_ends_with("10 passed, 0 failed", "cluster.so")
+
+    def test_a_suite_learns_whether_to_repeat(self):
+        self.add_suite("base", "import os; print('[  PASSED  ]', 2 if os.environ['TEST_ONCE'] else 30, 'tests.')")
+        self.assert_ends_with("2 passed, 0 failed")
+        self.assert_ends_with("30 passed, 0 failed", "--all")
+
     def test_unittest_cases_are_counted(self):
         self.add_suite("cluster.one", UNITTEST_SUITE)
         output = self.assert_ends_with("1 passed, 2 failed")

@@ -1,5 +1,4 @@
-ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation
-  APART changing_rings_test.cc checkers/checkers_of_a_ring_test.cc)
+ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation)
 # It runs at a low priority, so it may get little CPU time until the real-time suites have ended.
 set_tests_properties(simulation PROPERTIES TIMEOUT 1800)
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
@@ -8,11 +7,10 @@ target_link_libraries(shopping_carts PRIVATE ringkv_simulation)
 add_test(NAME simulation_shopping_carts COMMAND shopping_carts --seeds 8 --minutes 1 --jobs 2
   --faults loss,delay,reset,partition,cut,freeze,kill,power,move,aim)
 set_tests_properties(simulation_shopping_carts PROPERTIES TIMEOUT 600)
-add_test(NAME simulation_no_plants_for_users COMMAND shopping_carts --plant skip-fsync)
-set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPRESSION "planted in kvsim alone")
-# The second number of seeds applies when RINGKV_LONG is set while the tests run (`tools/test --long`).
+# The two numbers of seeds are for `tools/test --all` and `--long`. A plain `tools/test` runs only the first seed.
 set(run_seeds [[
   seeds=$1
+  [ -z "$TEST_ONCE" ] || seeds=1
   [ -z "$RINGKV_LONG" ] || seeds=$2
   exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes "${6:-5}" --jobs 2 --tls "${4:-off}" $5]])
 add_test(NAME simulation_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 30 220 safety)
@@ -47,7 +45,13 @@ foreach(tls IN ITEMS ca pki enable secret)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 endforeach()
+if(NOT RINGKV_PLANTS)
+  return()
+endif()
+add_test(NAME simulation_no_plants_for_users COMMAND shopping_carts --plant skip-fsync)
+set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPRESSION "planted in kvsim alone")
 # Each fault that can be planted is found: a check of the simulator itself.
-add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v)
-set_tests_properties(simulation_plants PROPERTIES TIMEOUT 1800
+add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v Plants)
+add_test(NAME simulation_plant_switch COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v Switch)
+set_tests_properties(simulation_plants simulation_plant_switch PROPERTIES TIMEOUT 1800
   ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -311,7 +311,7 @@ void check_founding_story(uint64_t seed, const SimulatedSecret& secret, uint64_t
 }
 
 void check_founding_stories(const SimulatedSecret& secret) {
-  const uint64_t seeds = is_long_run() ? 2000 : 60;
+  const uint64_t seeds = is_long_run() ? 2000 : seeds_to_run(60);
   uint64_t stories_with_puts = 0;
   for (uint64_t seed = 1; seed <= seeds && !testing::Test::HasFailure(); ++seed)
     check_founding_story(seed, secret, stories_with_puts);

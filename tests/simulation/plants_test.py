@@ -1,4 +1,5 @@
-"""The simulator finds each fault of `kvsim --plant list` within 200 seeds, and nothing where none is planted.
+"""The simulator finds each fault of `kvsim --plant list` within 200 seeds.
+The suite simulation_seeds runs the first 30 of these seeds without a fault.
 
 Run by hand: RINGKV_BIN=build/release/bin tests/simulation/plants_test.py
 """
@@ -10,7 +11,6 @@ import unittest
 
 BIN = pathlib.Path(os.environ.get("RINGKV_BIN", pathlib.Path(__file__).parents[2] / "build/release/bin"))
 SEEDS = 200  # within which a plant must be found, from seed 1 on
-CLEAN_SEEDS = 8  # without a plant: about as many as most plants need
 
 
 def kvsim(*words):
@@ -39,24 +39,22 @@ class Plants(unittest.TestCase):
                 run = kvsim("--sites", "--plant", name, "--seeds", str(SEEDS), "--minutes", "1", "--shrink", "0")
                 self.assertIn(f" breaks {invariant}:", run.stderr)
 
+
+class Switch(unittest.TestCase):
     def test_runs_with_a_cluster_secret_find_a_key_that_is_shared(self):
         run = kvsim("--tls", "secret", "--plant", "store-ca-key", "--minutes", "1", "--shrink", "0")
         self.assertIn(" breaks secret:", run.stderr)
-
-    def test_without_one_the_same_seeds_pass(self):
-        run = kvsim("--seeds", str(CLEAN_SEEDS), "--minutes", "5")
-        self.assertEqual(run.returncode, 0, run.stderr)
 
     def test_a_plant_that_is_unknown_is_refused(self):
         run = kvsim("--plant", "skip-fsink")
         self.assertEqual(run.returncode, 2)
         self.assertIn("did you mean skip-fsync", run.stderr)
 
-    def test_kvnode_has_nothing_of_them(self):
-        program = (BIN / "kvnode").read_bytes()
-        for word in ["is_sown", *plants()]:
-            self.assertNotIn(word.encode(), program)
-        self.assertIn(b"is_sown", (BIN / "kvsim").read_bytes())
+    def test_kvnode_and_the_library_cannot_switch_one_on(self):
+        words = [word.encode() for word in ("N6ringkv10simulation3sowE", *plants())]
+        for name, expected in (("kvnode", []), ("../lib/libringkv.so.0", []), ("../libringkv.a", []), ("kvsim", words)):
+            program = (BIN / name).read_bytes()
+            self.assertEqual([word for word in words if word in program], expected, name)
 
 
 if __name__ == "__main__":

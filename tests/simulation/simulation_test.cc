@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/long_run.h"
 #include "tools/simulation/simulated_ring.h"
 
 namespace ringkv::simulation {
@@ -16,7 +17,7 @@ void expect_kept(uint64_t seed, const SimulationResult& result) {
 }
 
 TEST(Simulation, SmallRingsKeepEveryPromiseUnderAllFaults) {
-  for (uint64_t seed = 1; seed <= 16; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(16); ++seed) {
     expect_kept(seed, simulate({.seed = seed,
                                 .nodes = 1 + static_cast<uint32_t>(seed % 4),
                                 .duration = seconds(30),
@@ -26,7 +27,7 @@ TEST(Simulation, SmallRingsKeepEveryPromiseUnderAllFaults) {
 
 TEST(Simulation, ARingOfFiveKeepsEveryPromise) {
   SimulationResult sum;
-  for (uint64_t seed = 1; seed <= 16; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(16); ++seed) {
     const SimulationResult result =
         simulate({.seed = seed, .nodes = 5, .duration = seconds(200), .faults = *faults_from("all")});
     expect_kept(seed, result);
@@ -34,14 +35,14 @@ TEST(Simulation, ARingOfFiveKeepsEveryPromise) {
     sum.ok += result.ok;
     sum.lives += result.lives;
   }
-  EXPECT_GT(sum.operations, 16U * 2000);
+  EXPECT_GT(sum.operations, seeds_to_run(16) * 2000);
   EXPECT_GT(sum.ok, sum.operations / 2);
-  EXPECT_GT(sum.lives, 16U * 10);
+  EXPECT_GT(sum.lives, seeds_to_run(16) * 10);
 }
 
 TEST(Simulation, ACoreOfARingOfFiveGoesOn) {
   SimulationResult sum;
-  for (uint64_t seed = 1; seed <= 8; ++seed) {
+  for (uint64_t seed = 1; seed <= seeds_to_run(8); ++seed) {
     const SimulationResult result = simulate({.seed = seed,
                                               .mode = Mode::kLiveness,
                                               .nodes = 5,
@@ -50,7 +51,7 @@ TEST(Simulation, ACoreOfARingOfFiveGoesOn) {
     expect_kept(seed, result);
     for (const auto& [what, times] : result.sightings) sum.sightings[what] += times;
   }
-  EXPECT_GT(sum.sightings.find(sighting::kCoreServesKey)->second, 40U);
+  EXPECT_GT(sum.sightings.find(sighting::kCoreServesKey)->second, seeds_to_run(8) * 5);
 }
 
 // Only a run without faults bounds the time in which a wait hears of a put.

@@ -1,1 +1,1 @@
-ringkv_test(tools LIBRARIES ringkv_kvnode ringkv_kvctl ringkv_kvbench APART bench_flags_test.cc)
+ringkv_test(tools LIBRARIES ringkv_kvnode ringkv_kvctl ringkv_kvbench)

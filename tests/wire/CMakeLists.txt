@@ -1,3 +1,3 @@
-ringkv_test(wire HEADERS ringkv_replication_test_headers APART peer/peer_codec_greeting_test.cc peer/peer_codec_rounds_test.cc)
+ringkv_test(wire HEADERS ringkv_replication_test_headers)
 # What other programs might send is made with the generated messages.
 target_include_directories(wire_test SYSTEM PRIVATE ${PROJECT_BINARY_DIR}/generated)

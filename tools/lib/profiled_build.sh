@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds build/profiled/bin/kvnode with profile-guided and link-time optimisation. It needs GCC, and kvctl and kvbench in
-# build/release. A first kvnode counts what it runs while three local nodes serve a load, and the second is optimised for that.
+# build/dist-tree. A first kvnode counts what it runs while three local nodes serve a load, and the second is optimised for that.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -12,11 +12,11 @@ build() {
 scratch=$(mktemp -d)
 trap 'tools/cluster destroy --dir "$scratch/ring"; rm -rf "$scratch"' EXIT
 base_port=${RINGKV_TRAINING_PORT:-28900}
-ln -s "$PWD/build/profiled/bin/kvnode" "$PWD/build/release/bin/kvctl" "$scratch"
+ln -s "$PWD/build/profiled/bin/kvnode" "$PWD/build/dist-tree/bin/kvctl" "$scratch"
 export RINGKV_BIN=$scratch
 unset RINGKV_CREDENTIALS RINGKV_TOKEN RINGKV_TOKEN_FILE RINGKV_CA
 
-load() { build/release/bin/kvbench --json --connections 24 --keys 20000 --duration 2 "$@" >/dev/null; }
+load() { build/dist-tree/bin/kvbench --json --connections 24 --keys 20000 --duration 2 "$@" >/dev/null; }
 
 train() {
   local client=127.0.0.1:$((base_port + 11))
@@ -35,7 +35,7 @@ build generate
 find build/profiled -name '*.gcda' -delete
 train
 if [ -z "$(find build/profiled -name '*.gcda' -print -quit)" ]; then
-  echo "tools/package: the training run left no profile; --no-profile packs the plain release build" >&2
+  echo "tools/package: the training run left no profile; --no-profile packs the plain dist build" >&2
   exit 1
 fi
 build use

@@ -22,6 +22,13 @@ from xml.etree import ElementTree
 # for real disks and threads, and would starve at a low priority.
 DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|gossip|replication|ringlab|planted"
                            r"|instructions|simulation(_.*)?|scripts\..*")
+# These suites repeat what others check once. They run with --all, or when they are asked for by name.
+REPETITION = {
+    "the search for planted faults": ("planted", "simulation_plants"),
+    "benchmarks": ("instructions", "cluster.bench", "cluster.bench_ranges"),
+    "floods": ("cluster.overload",),
+    "soaks": ("cluster.soak", "cluster.flapping", "nemesis"),
+}
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
@@ -119,6 +126,21 @@ def list_suites(build: Path, prefixes: Sequence[str]) -> list[str]:
     return [name for name in names if not prefixes or name.startswith(tuple(prefixes))]
 
 
+def left_out_of(suites: Sequence[str], prefixes: Sequence[str]) -> set[str]:
+    """A prefix asks for a suite of REPETITION if it is that suite's name, or if it matches no ordinary suite."""
+    repeating = {name for names in REPETITION.values() for name in names}.intersection(suites)
+    asked = tuple(prefix for prefix in prefixes if all(name in repeating for name in suites if name.startswith(prefix)))
+    return {name for name in repeating if name not in prefixes and not name.startswith(asked)}
+
+
+def show_left_out(left_out: set[str]) -> None:
+    print("`tools/test --all` also runs what this run left out:")
+    print("  further seeds and repeats of the tests that have them")
+    for kind, names in REPETITION.items():
+        if left_out.intersection(names):
+            print(f"  {kind}: {' '.join(name for name in names if name in left_out)}")
+
+
 def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequence[str] = ()) -> Tally:
     """Runs the suites of the build directory above `folder`. ctest keeps its logs and its report in `folder`."""
     tally = Tally()
@@ -171,6 +193,7 @@ def main() -> int:
     parser.add_argument("build", type=Path, help="a build directory")
     parser.add_argument("names", nargs="*", help="run only the suites whose names begin with one of these")
     parser.add_argument("--serial", action="store_true", help="give each real-time suite the whole machine")
+    parser.add_argument("--all", action="store_true", help="also run further seeds, and the suites that only repeat")
     arguments = parser.parse_intermixed_args()
 
     build = arguments.build.resolve()
@@ -181,6 +204,9 @@ def main() -> int:
               file=sys.stderr)
         return 2
 
+    left_out = set() if arguments.all else left_out_of(suites, arguments.names)
+    suites = [name for name in suites if name not in left_out]
+    os.environ["TEST_ONCE"] = "" if arguments.all else "yes"
     print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
     tally = run_all(build, suites, overlap=not arguments.serial)
     for suite in sorted(tally.skipped_suites):
@@ -189,6 +215,8 @@ def main() -> int:
         print("failed:", name)
     if tally.skipped:
         print(f"{tally.skipped} skipped")
+    if not arguments.all:
+        show_left_out(left_out)
     print(f"{tally.passed} passed, {len(tally.failed)} failed")
     return 1 if tally.failed else 0
 

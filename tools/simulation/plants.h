@@ -19,10 +19,8 @@ struct NamedPlant {
 
 std::span<const NamedPlant> named_plants();
 
-// INVALID_ARGUMENT names the nearest.
-Result<Plant> plant_from(std::string_view name);
-
-// For all runs of this process, before the first; what is linked with ringkv_planted does it from then on.
-void sow(Plant plant);
+// Switches the fault on for the whole process. Call it before the first run.
+// INVALID_ARGUMENT: no fault has this name, or the build has no planted faults.
+Status sow(std::string_view name);
 
 }  // namespace ringkv::simulation

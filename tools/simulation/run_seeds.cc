@@ -12,8 +12,7 @@ int run_seeds(int argc, const char* const* argv, MakeWorkload make) {
   SeedFlags flags;
   if (const auto exit_code = read_flags(argc, argv, flags)) return *exit_code;
   if (make != nullptr && !flags.plant.empty()) {
-    std::cerr << flags.program
-              << ": --plant: faults are planted in kvsim alone; this program has none in it\n";
+    std::cerr << flags.program << ": --plant: faults are planted in kvsim alone\n";
     return 2;
   }
   std::ofstream trace;

@@ -135,9 +135,8 @@ std::optional<int> read_flags(int argc, const char* const* argv, SeedFlags& flag
   tools::describe(app, flags.program + " --seeds 100 --minutes 2 --jobs 2");
   if (const auto exit_code = tools::parse(app, argc, argv)) return exit_code;
   if (flags.plant == "list") return list_plants();
-  const Result<Plant> plant = flags.plant.empty() ? Plant::kNone : plant_from(flags.plant);
-  if (!plant.ok()) return tools::refuse(app, "--plant: " + plant.status().message());
-  sow(*plant);
+  const Status sown = flags.plant.empty() ? Status() : sow(flags.plant);
+  if (!sown.ok()) return tools::refuse(app, "--plant: " + sown.message());
   const Result<Faults> faults = faults_from(flags.faults);
   if (!faults.ok()) return tools::refuse(app, "--faults: " + faults.status().message());
   for (const std::string& strike : chosen_strikes(flags)) {

@@ -15,7 +15,12 @@ from pathlib import Path
 REQUESTS = 2000
 ALLOWED = 1.05
 OPERATIONS = ("put", "get", "redis-set", "consistent-put")
-KEPT = Path(__file__).with_name("instructions.json")
+
+
+def kept_for(program):
+    """The presets release and dist optimise differently, so each has figures of its own."""
+    is_quick = "RINGKV_QUICK_BUILD:BOOL=ON" in (Path(program).resolve().parents[1] / "CMakeCache.txt").read_text()
+    return Path(__file__).with_name("instructions_quick.json" if is_quick else "instructions.json")
 
 
 def start(program, operation, folder):
@@ -50,12 +55,13 @@ def main():
         sys.exit(__doc__)
     if shutil.which("valgrind") is None:
         sys.exit("check_instructions: valgrind isn't installed: tools/install-packages tests")
+    file = kept_for(words[0])
     counted = count(words[0])
     if "--renew" in sys.argv:
-        KEPT.write_text(json.dumps(counted, indent=2) + "\n")
-        print(f"kept in {KEPT}: {counted}")
+        file.write_text(json.dumps(counted, indent=2) + "\n")
+        print(f"kept in {file}: {counted}")
         return
-    kept = json.loads(KEPT.read_text())
+    kept = json.loads(file.read_text())
     within = [is_within(operation, counted[operation], kept[operation]) for operation in counted]
     if not all(within):
         sys.exit("check_instructions: requests cost more than they did. Look at what has grown (callgrind_annotate); if it is "

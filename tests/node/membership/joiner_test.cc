@@ -7,6 +7,8 @@
 namespace ringkv {
 namespace {
 
+using std::chrono::milliseconds;
+
 // It asks n1:1 and n2:1, with 30 s of patience.
 class JoinerTest : public PeerLinksTranscript {
  protected:

@@ -5,6 +5,8 @@
 namespace ringkv {
 namespace {
 
+using std::chrono::milliseconds;
+
 class PeerErrandsTranscript : public PeerLinksTranscript {
  protected:
   void identify(const Address& address, NodeId to = kPeer, Duration timeout = milliseconds(500)) {

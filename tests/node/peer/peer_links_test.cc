@@ -5,6 +5,8 @@
 namespace ringkv {
 namespace {
 
+using std::chrono::milliseconds;
+
 // ---- dialing and greeting
 
 TEST_F(PeerLinksTranscript, NobodyIsDialedUntilThereIsSomethingToSay) {

@@ -13,7 +13,6 @@
 
 namespace ringkv {
 
-using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 inline constexpr NodeId kSelf{0xA1}, kPeer{0xA2}, kOther{0xA3};
@@ -54,7 +53,7 @@ class PeerLinksTranscript : public testing::Test {
 
   void pass(Duration time) {
     for (const Time end = clock.now() + time; clock.now() < end;) {
-      clock.advance(milliseconds(10));
+      clock.advance(std::chrono::milliseconds(10));
       links.on_tick(clock.now());
     }
   }
@@ -101,7 +100,7 @@ class PeerLinksTranscript : public testing::Test {
   // Attempts come within two seconds.
   ConnectionId next_attempt() {
     const ConnectionId last = transport.last;
-    for (int i = 0; i <= 200 && transport.last == last; ++i) pass(milliseconds(10));
+    for (int i = 0; i <= 200 && transport.last == last; ++i) pass(std::chrono::milliseconds(10));
     EXPECT_GT(transport.last, last);
     return transport.last;
   }

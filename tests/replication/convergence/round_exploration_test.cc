@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/long_run.h"
+
 namespace ringkv {
 namespace {
 
@@ -28,14 +30,14 @@ void expect_lively(const RoundExploration::Counts& counts, uint64_t histories) {
 
 // Invariants I1 to I4, L3 and L4 under everything at once.
 TEST(RoundExploration, LosesNothingAndRevivesNothing) {
-  constexpr uint64_t kHistories = 1500;
-  expect_lively(explore({}, kHistories), kHistories);
+  const uint64_t histories = seeds_to_run(1500);
+  expect_lively(explore({}, histories), histories);
 }
 
 TEST(RoundExploration, LeavesNoTombstoneOnceEndedLivesAreClosed) {
-  constexpr uint64_t kHistories = 700;
-  const RoundExploration::Counts counts = explore({.closes_lives = true}, kHistories);
-  expect_lively(counts, kHistories);
+  const uint64_t histories = seeds_to_run(700);
+  const RoundExploration::Counts counts = explore({.closes_lives = true}, histories);
+  expect_lively(counts, histories);
   EXPECT_EQ(counts.tombstones_left, 0U);
 }
 

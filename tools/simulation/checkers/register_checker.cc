@@ -294,11 +294,11 @@ class RegisterCheck {
 
   // Of the deletes that can take effect, the one that completes first is never a worse choice than another.
   std::optional<State> deleted(State state, bool conditional) const {
-    const auto condition = conditional ? std::optional(revision_of(state)) : std::nullopt;
     std::optional<size_t> first;
     for (const size_t index : under_way_) {
       const RegisterCall& call = calls_[index];
-      if (call.kind != Kind::kDelete || only_looks(call) || call.if_revision != condition) continue;
+      if (call.kind != Kind::kDelete || only_looks(call)) continue;
+      if (conditional ? call.if_revision != revision_of(state) : call.if_revision.has_value()) continue;
       if (!state.done.contains(index) && (!first || call.completed < calls_[*first].completed)) first = index;
     }
     if (!first) return std::nullopt;

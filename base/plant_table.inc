@@ -1,0 +1,475 @@
+// The table of planted faults. base/plants.h, tools/simulation/plants.cc and tests/planted_test.py read it.
+//
+//   RINGKV_PLANT(enumerator, name for --plant, what is done wrong, what catches it)
+//
+// The last column is "seeds" if kvsim finds the fault within 200 seeds of 5 minutes. Otherwise it lists tests that
+// must fail with the fault, separated by spaces:
+//
+//   SUITE:TEST     A test of the suite gossip, replication, node or simulation.
+//   history:TEST   A scenario of the suite simulation, in which only the check of the key's history may fail.
+
+// Disk and lives
+RINGKV_PLANT(kSkipFsync, "skip-fsync", "no batch is synced", "seeds")
+RINGKV_PLANT(kSkipDirectorySync, "skip-directory-sync", "the names that lead to a data directory aren't synced",
+             "seeds")
+RINGKV_PLANT(kIgnoreFailedSync, "ignore-failed-sync", "a batch that failed counts as committed", "seeds")
+RINGKV_PLANT(kAcknowledgeBeforeCommit, "acknowledge-before-commit", "no message waits for its record", "seeds")
+RINGKV_PLANT(kReuseActor, "reuse-actor", "a node stamps with one boot in all of its lives", "seeds")
+RINGKV_PLANT(kServeAfterDamage, "serve-after-damage", "partitions with damaged files pass for whole",
+             "node:StoreOpener.PartitionsThatLostRecordsAreNotWholeAndTheLeavesFitWhatIsLeft")
+RINGKV_PLANT(kForgetLeaf, "forget-leaf", "leaves that have changed aren't in the journal", "seeds")
+RINGKV_PLANT(kKeepOvertakenRead, "keep-overtaken-read", "what a worker has read is cached though a write came between",
+             "seeds")
+
+// Versions
+RINGKV_PLANT(kForgetTombstoneContext, "forget-tombstone-context", "a tombstone covers itself alone", "seeds")
+RINGKV_PLANT(kContextCoversTooMuch, "context-covers-too-much", "a put with a context replaces all of every actor that is named there",
+             "seeds")
+RINGKV_PLANT(kMergeDropsSibling, "merge-drops-sibling", "a merge keeps one side's version of two", "seeds")
+RINGKV_PLANT(kOwnClockAlone, "own-clock-alone", "a stamp's time isn't behind that of what it replaces", "seeds")
+RINGKV_PLANT(kRepairOverwrites, "repair-overwrites", "a read repair replaces what it should be merged with", "seeds")
+RINGKV_PLANT(kReportPastExpiry, "report-past-expiry", "a get reports the expiry of an expired value",
+             "simulation:GetExpiry.IsThatOfTheFirstLiveSiblingToExpire")
+
+// Quorums
+RINGKV_PLANT(kDoubleAtWrap, "double-at-wrap", "where the walk crosses the ring's end its first node is met again",
+             "seeds")
+RINGKV_PLANT(kIgnoreRack, "ignore-rack", "preference lists don't look at racks", "seeds")
+RINGKV_PLANT(kCountReplicaTwice, "count-replica-twice", "a second acknowledgement of an owner counts", "seeds")
+RINGKV_PLANT(kOwnHintCounts, "own-hint-counts", "the coordinator's hint counts beside its copy", "seeds")
+RINGKV_PLANT(kErrorIsAnAnswer, "error-is-an-answer", "an owner that couldn't read counts for r",
+             "replication:GetRequestTest.AFailureIsMadeUpForByTheNextOwner")
+RINGKV_PLANT(kConfirmUnheard, "confirm-unheard", "answers are confirmed that too few owners hold",
+             "replication:GetRequestTest.AnOwnerThatHasNeverHeardOfADeletedKeyDoesNotConfirmItsDelete")
+RINGKV_PLANT(kReadUnwhole, "read-unwhole", "an owner that isn't whole answers reads", "seeds")
+RINGKV_PLANT(kReadUncommitted, "read-uncommitted", "a read sees what is being written",
+             "replication:Replica.AGetWaitsWhileItsKeyIsBeingWritten")
+RINGKV_PLANT(kForgetOperations, "forget-operations", "a coordinator stamps a retried operation again", "seeds")
+RINGKV_PLANT(kStaleEpoch, "stale-epoch", "requests that were routed by an older ring are admitted",
+             "node:EpochGate.ARequestOfAnOlderRingIsRefusedWithTheRing "
+             "history:MovingRegisters.TakeNoWriteFromAProposerWithAnOldRing")
+RINGKV_PLANT(kDenyBucketUnasked, "deny-bucket-unasked", "a node denies a bucket without asking the voters",
+             "simulation:NewBucket.WorksAtAMemberThatMissedItsCreation")
+RINGKV_PLANT(kAnswerBeforeSpread, "answer-before-spread", "a bucket's creation returns before others know of it",
+             "simulation:NewBucket.IsKnownToEveryReachableMemberWhenItsCreationReturns")
+RINGKV_PLANT(kHideOwnRemoval, "hide-own-removal", "a node that has completed its own removal tells nobody",
+             "simulation:CancelledJoin.EndsAtOnceIfTheJoinerCompletesTheCancellation")
+
+// Large clusters
+RINGKV_PLANT(kVoteBeforeSpread, "vote-before-spread", "several new voters take their votes before the earlier voters know of them",
+             "simulation:NewVoters.WaitUntilAMajorityOfTheEarlierOnesHasTheirRing")
+RINGKV_PLANT(kVotesForAllJoiners, "votes-for-all-joiners", "all joiners of one epoch vote at once",
+             "simulation:ManyJoiners.ThatNeverComeUpAreNamedAndCanBeRemoved")
+
+// Writes that time out
+RINGKV_PLANT(kIgnoreSocketWait, "ignore-socket-wait", "a write's timeout begins when a paused node goes on",
+             "simulation:LateWrites.AreNotStampedByAnOwnerThatWasPausedBeyondTheirTimeout")
+RINGKV_PLANT(kAbandonSilentOwner, "abandon-silent-owner", "a forwarded write is given up before its timeout",
+             "simulation:LateWrites.DoNotOverwriteTheNextWriteWhateverTheLengthOfThePause")
+
+// Convergence
+RINGKV_PLANT(kDropHint, "drop-hint", "hints are acknowledged and not kept", "seeds")
+RINGKV_PLANT(kCancelUncoveredHint, "cancel-uncovered-hint", "a hint goes though it holds more than was acknowledged",
+             "replication:HintKeeperTest.ALateAcknowledgementCancelsExactlyWhatItAcknowledges")
+RINGKV_PLANT(kForgetRefusedHint, "forget-refused-hint", "a hint goes though its node refused it",
+             "replication:HintDeliveryTest.AHintThatIsRefusedIsPassedOver")
+RINGKV_PLANT(kFloorBeforeRecords, "floor-before-records", "a round raises the floor when it begins", "seeds")
+RINGKV_PLANT(kForgetReceived, "forget-received", "what a round brings isn't stored", "seeds")
+RINGKV_PLANT(kPurgeAboveFloor, "purge-above-floor", "tombstones go at once", "seeds")
+RINGKV_PLANT(kCloseBeforeRounds, "close-before-rounds", "lives are closed before hints and rounds are done",
+             "replication:BootClosing.ARoundHasToBeginAWhileAfterAllIsClear")
+RINGKV_PLANT(kCloseEverywhere, "close-everywhere", "closed lives count in partitions that weren't owned then",
+             "simulation:RetiredValues.SurviveALeaveAmongOlderReleases")
+RINGKV_PLANT(kTrustAbsence, "trust-absence", "a leaf that doesn't match its records is ignored",
+             "simulation:VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet")
+RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without regard to the pace",
+             "simulation:CatchUp.HintsArriveNoFasterThanThePace")
+RINGKV_PLANT(kNarrowFarPulls, "narrow-far-pulls", "a pull treats a far source like a near one",
+             "simulation:FarNode.IsRefilledWithinTenSeconds")
+RINGKV_PLANT(kUnboundedFarWalks, "unbounded-far-walks", "a pull walks all its open partitions at once",
+             "simulation:FarNode.AsksOneSourceForAtMost48WalksInARoundTrip")
+RINGKV_PLANT(kNarrowFarHints, "narrow-far-hints", "a far node gets hints in a near node's window",
+             "simulation:FarNode.GetsItsHintsWithinSevenSeconds")
+RINGKV_PLANT(kHastyTwinCheck, "hasty-twin-check", "a far node gets no extra time to show that it runs",
+             "simulation:FarNodeWithTls.IsNotDisplacedByACopyOfItsDirectory")
+
+// Retired boots
+RINGKV_PLANT(kRetireLiveBoot, "retire-live-boot", "a boot that still runs is retired",
+             "simulation:RunningBoots.KeepTheirWritesAfterABatchIsClosed")
+RINGKV_PLANT(kCoverUnlistedBoot, "cover-unlisted-boot", "a mark covers boots that the list doesn't name",
+             "simulation:RunningBoots.KeepTheirWritesAfterABatchIsClosed")
+RINGKV_PLANT(kHurryBatch, "hurry-batch", "a batch is appended before all have closed the last one",
+             "simulation:Folds.DoNotUndoASetWhenTheNextBatchIsDueAtOnce")
+RINGKV_PLANT(kMarkByNumber, "mark-by-number", "an unknown mark is taken for the own one of its number",
+             "simulation:Marks.FromBeforeARollbackReplaceNothingThatWasWrittenSince")
+RINGKV_PLANT(kSkipMember, "skip-member", "a batch is closed without one member's report",
+             "simulation:LostTail.SurvivesInAHintThatCannotBeDeliveredYet")
+RINGKV_PLANT(kIgnoreBoots, "ignore-boots", "the members need not have met the same boots",
+             "simulation:LostTail.SurvivesAtAMemberThatHasNotSeenTheRestart")
+RINGKV_PLANT(kHearEndedBoot, "hear-ended-boot", "the connections of an ended boot stay open",
+             "simulation:LostTail.DoesNotEraseTheEarlierValueWhenItArrivesAfterTheClosing")
+RINGKV_PLANT(kIgnoreHints, "ignore-hints", "a hint with an ended boot's write doesn't hold up closing",
+             "simulation:LostTail.SurvivesInAHintThatCannotBeDeliveredYet")
+RINGKV_PLANT(kIgnoreFormer, "ignore-former", "a former partition doesn't hold up closing",
+             "simulation:FormerOwner.KeepsTheWritesThatOnlyItHoldsUntilTheOwnersHaveThem")
+RINGKV_PLANT(kEarlyRounds, "early-rounds", "rounds from before the members' reports count for closing",
+             "simulation:LostTail.SurvivesWhenItsHintIsDeliveredAfterTheLastRound")
+RINGKV_PLANT(kMarkEverywhere, "mark-everywhere", "the mark is added to partitions that the node doesn't own",
+             "simulation:RetiredValues.SurviveALeave")
+RINGKV_PLANT(kSetMarkFromList, "set-mark-from-list", "a set gets the list's mark and not the floor's",
+             "simulation:MarkedSets.KeepAnAddThatTheirOwnerHasYetToPull")
+RINGKV_PLANT(kShedWithoutMark, "shed-without-mark", "a stamp drops retired boots and leaves no mark",
+             "simulation:Marks.InAStampReplaceTheValueOfARetiredBoot")
+RINGKV_PLANT(kDataBeforeList, "data-before-list", "a connection doesn't carry the list of retired boots",
+             "simulation:Marks.ArriveAfterTheirListAtAnOldCopy")
+RINGKV_PLANT(kMarkHidesDots, "mark-hides-dots", "a context doesn't name the retired versions that it shows",
+             "simulation:Marks.ThatAnOldCopyIgnoresStillReplaceWhatWasShown")
+RINGKV_PLANT(kMarkAfterRead, "mark-after-read", "a get takes the floor's mark after it has read the record",
+             "simulation:Marks.ThatArriveDuringAReadDoNotCoverWhatItMissed")
+RINGKV_PLANT(kFoldUnclosed, "fold-unclosed", "shares are folded under a batch that isn't closed",
+             "simulation:Folds.WaitUntilTheOwnerHasAllShares")
+RINGKV_PLANT(kFoldEarly, "fold-early", "shares are folded without waiting for the next batch",
+             "simulation:Folds.DoNotUndoTheSetOfAnOwnerThatHasNotClosedTheBatch")
+RINGKV_PLANT(kKeepFoldedShares, "keep-folded-shares", "a join keeps the shares that a sum includes",
+             "simulation:Folds.CountARetiredShareOnceBesideAnOwnerThatHasNotFolded")
+
+// Dropped buckets
+RINGKV_PLANT(kReuseDroppedBucket, "reuse-dropped-bucket", "a bucket made again gets no new generation",
+             "simulation:DroppedBuckets.StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds")
+RINGKV_PLANT(kFullBucketRefusesAll, "full-bucket-refuses-all", "a full bucket refuses deletes too",
+             "simulation:FullBuckets.TakeDeletesAndThenWritesAgain")
+RINGKV_PLANT(kStoreDroppedRecords, "store-dropped-records", "late records of a dropped bucket are stored",
+             "replication:BucketEraserTest.AHintThatArrivesAfterTheWalkIsAcknowledgedAndNotStored")
+
+// Changes of the ring
+RINGKV_PLANT(kSkipDualWrite, "skip-dual-write", "in a change puts go to the present list alone", "seeds")
+RINGKV_PLANT(kTwoEpochCutover, "two-epoch-cutover", "the switch finishes a change, too",
+             "replication:RingChanges.AWeightMovesPartitionsAndHoldsFromTheEnd")
+RINGKV_PLANT(kSwitchBeforeTransfer, "switch-before-transfer", "new owners are ready before any round", "seeds")
+RINGKV_PLANT(kDropUntaken, "drop-untaken", "a former owner drops what no owner has taken",
+             "replication:FormerRangesTest.StayWhileAnOwnerHasNotPulledThem")
+RINGKV_PLANT(kKeepFormer, "keep-former", "a former owner keeps what it should drop", "seeds")
+RINGKV_PLANT(kKeepFloorOfDropped, "keep-floor-of-dropped", "a dropped partition's floor stays", "seeds")
+RINGKV_PLANT(kLeaveWithHints, "leave-with-hints", "a leaver goes with hints that weren't delivered",
+             "replication:RingDriverTest.RemovesALeaverThatHasNothingToGive")
+RINGKV_PLANT(kLeaveUntaken, "leave-untaken", "a leaver goes with partitions that weren't taken",
+             "replication:RingDriverTest.RemovesALeaverThatHasNothingToGive")
+RINGKV_PLANT(kVoteAfterWipe, "vote-after-wipe", "a node with an empty disk votes",
+             "gossip:Acceptor.HasNoVoteUntilARingNamesItsDisk")
+RINGKV_PLANT(kVoteAfterRestore, "vote-after-restore", "a node with an older copy votes",
+             "gossip:OlderCopy.VotesAgainTwoEpochsAfterTheLatestThatAMajorityHolds")
+RINGKV_PLANT(kWelcomeNewerCopy, "welcome-newer-copy", "a directory with abandoned writes is accepted",
+             "simulation:NewerCopy.IsRefusedAndTheReplacedValueStays")
+RINGKV_PLANT(kForgetPromise, "forget-promise", "voters don't write down what they promise",
+             "gossip:Acceptor.RemembersOverARestartWhatItPromisedAndAccepted")
+RINGKV_PLANT(kUseFeatureEarly, "use-feature-early", "a feature is recorded though a member lacks it",
+             "simulation:MixedReleases.AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded")
+
+// Founding
+RINGKV_PLANT(kFoundOverMember, "found-over-member", "a founder ignores members that dial its address",
+             "simulation:Bootstrap.AWipedFounderStopsBeforeItServes")
+RINGKV_PLANT(kFoundDespiteSilence, "found-despite-silence", "a silent address counts as empty",
+             "simulation:BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster")
+RINGKV_PLANT(kForgetGreeting, "forget-greeting", "an empty node forgets that a member has greeted it",
+             "simulation:WipedSeeds.FoundNothingOnceAMemberHasGreetedThem")
+
+// Monitoring
+RINGKV_PLANT(kCountForwardedPut, "count-forwarded-put", "an owner counts a forwarded put again",
+             "simulation:RequestCounting.AForwardedPutCountsOnlyWhereItsClientAsked")
+RINGKV_PLANT(kCutWithoutWitness, "cut-without-witness", "any silent member counts as cut off",
+             "simulation:CutLinks.AreNotClaimedForAMemberThatDiesOrRestarts")
+
+// HTTP
+RINGKV_PLANT(kFailHttpRepetition, "fail-http-repetition", "a repeated HTTP write is reported as failed",
+             "simulation:HttpRepetition.IsNotReportedAsFailedByANodeThatCannotServe")
+RINGKV_PLANT(kTakeForeignFirstTry, "take-foreign-first-try", "a node takes a first try whose id names another boot",
+             "simulation:ChosenOperationId.OfAnotherBootIsRefusedSoThatItsRepetitionAppliesOnce")
+
+// Sentinel
+RINGKV_PLANT(kNameUnreachableMaster, "name-unreachable-master", "a sentinel names a member that it can't reach",
+             "simulation:Sentinel.NamesAnotherNodeWhileTheMasterIsFrozen")
+
+// Security
+RINGKV_PLANT(kTrustUnprovenGreeting, "trust-unproven-greeting", "a greeting counts without a member's key",
+             "simulation:UnprovenPeers.AStrangerThatClaimsALaterRingChangesNothing")
+RINGKV_PLANT(kBelieveUnprovenAnswer, "believe-unproven-answer", "an answer counts without a member's key",
+             "simulation:UnprovenPeers.ARefusalAtAMembersAddressExpelsNobody")
+RINGKV_PLANT(kKeepUnprovenConnection, "keep-unproven-connection", "a connection stays though it no longer proves a member",
+             "simulation:PlainPeers.AreNotHeardTenSecondsAfterTlsWasEnabled")
+RINGKV_PLANT(kSendJoinSecretUnchecked, "send-join-secret-unchecked", "a joiner sends its secret to any server",
+             "simulation:JoinTokens.TheSecretIsNotSentToAServerOfAnotherCa")
+RINGKV_PLANT(kJoinWithoutToken, "join-without-token", "a joiner needs no valid join token",
+             "simulation:JoinTokens.OneWithAWrongSecretIsRefused")
+RINGKV_PLANT(kReadmitOldCertificate, "readmit-old-certificate", "a removed name joins with its old certificate",
+             "simulation:OperatorsPki.ARemovedNameNeedsALaterCertificateThanItsLatest")
+RINGKV_PLANT(kShareOperationIds, "share-operation-ids", "an operation id counts across tokens",
+             "simulation:ApiTokens.AnOperationIdCountsOnlyWithinItsToken")
+
+// Wrong clocks
+RINGKV_PLANT(kOwnClockDecides, "own-clock-decides", "tokens follow one node's clock",
+             "simulation:WrongClocks.OneThatIsAheadEndsNoToken")
+RINGKV_PLANT(kKeepFutureBackup, "keep-future-backup", "a backup's time in the future hides later ones",
+             "simulation:WrongClocks.TheNextBackupReplacesATimeInTheFuture")
+
+// Typed values
+RINGKV_PLANT(kFoldShares, "fold-shares", "an increment folds all shares of a counter into its own",
+             "simulation:Updates.AtTwoOwnersCountTheSharesOfEarlierBootsOnce")
+RINGKV_PLANT(kUpdateWithoutRead, "update-without-read", "an update ignores what other owners hold",
+             "simulation:Updates.SeeWhatTheirOwnerHasMissed")
+RINGKV_PLANT(kKeepFailedProgram, "keep-failed-program", "a script that fails keeps its writes",
+             "simulation:Scripts.ThatFailWriteNothing")
+RINGKV_PLANT(kUpdateIgnoresFloor, "update-ignores-floor", "an update revives what was purged since its read",
+             "simulation:Updates.DoNotReviveWhatWasDeletedAndPurgedDuringTheirRead")
+RINGKV_PLANT(kLatestSiblingWins, "latest-sibling-wins", "typed siblings are not joined",
+             "simulation:Updates.OfASetRemoveOnlyTheAddsThatTheySaw")
+RINGKV_PLANT(kJoinExpired, "join-expired", "expired siblings are joined",
+             "simulation:Updates.DoNotJoinASiblingThatHasExpired")
+RINGKV_PLANT(kTouchRenewsBase, "touch-renews-base", "a new expiry counts as a new set",
+             "simulation:Updates.OfTheExpiryNeverUndoAConcurrentSet")
+RINGKV_PLANT(kRestampForgottenUpdate, "restamp-forgotten-update", "another boot applies a repeated update again",
+             "simulation:Updates.ThatAreRepeatedAtAnotherBootStayUnknown")
+RINGKV_PLANT(kWrapIncrement, "wrap-increment", "an increment past 64 bits is taken",
+             "simulation:Updates.NeverIncrementPast64BitsThoughAJoinMay")
+RINGKV_PLANT(kTypedInLww, "typed-in-lww", "an lww bucket takes counters, hashes and sets",
+             "simulation:Updates.OfCountersHashesAndSetsAreRefusedWhereTheLastWriterWins")
+RINGKV_PLANT(kUpdateWithoutFeature, "update-without-feature", "an update doesn't wait for its feature",
+             "simulation:Updates.AreRefusedUntilEveryMemberReadsTypedValues")
+RINGKV_PLANT(kAnswerUnconfirmedUpdate, "answer-unconfirmed-update", "an update that writes nothing is answered at once",
+             "simulation:Updates.ThatWriteNothingAreAnsweredOnlyOnceWhatTheySawIsConfirmed")
+RINGKV_PLANT(kStampTypedAnywhere, "stamp-typed-anywhere", "any owner stamps a delete of a typed value",
+             "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
+RINGKV_PLANT(kKeepUnseenTyped, "keep-unseen-typed", "a delete keeps the updates that came after its read",
+             "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
+
+// The Redis port
+RINGKV_PLANT(kReorderRespCommands, "reorder-resp-commands", "a Redis command overtakes an earlier one on its key",
+             "simulation:RespPort.RunsTheCommandsOfOneKeyInOrder")
+
+// Exports and imports
+RINGKV_PLANT(kExportFromTooFew, "export-from-too-few", "a backup reads only r owners",
+             "simulation:ExportsAndImports.AnExportReadsEnoughOwnersOrSaysThatItCouldNot")
+RINGKV_PLANT(kImportWithOneTime, "import-with-one-time", "imported siblings lose their order in time",
+             "simulation:ExportsAndImports.KeepSiblingsWithTheirOrderAndTheirExpiry")
+RINGKV_PLANT(kImportWithoutRead, "import-without-read", "an import ignores what other owners hold",
+             "simulation:ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed")
+
+// Gets on the caller's thread
+RINGKV_PLANT(kReadLocalUncommitted, "read-local-uncommitted", "a get on the caller's thread shows an uncommitted write",
+             "node:LocalReads.NeverShowAWriteBeforeItsCommit")
+
+// Gets with r below a majority, and round trips
+RINGKV_PLANT(kConfirmNearestCopy, "confirm-nearest-copy", "an answer from one copy is called confirmed",
+             "simulation:NearReads.AnswerFromTheOwnCopyAndAreUnconfirmed")
+RINGKV_PLANT(kSkipLateRepair, "skip-late-repair", "a get with r = 1 compares no copies after its answer",
+             "simulation:NearReads.RepairAfterTheAnswer")
+RINGKV_PLANT(kEarlyByBucket, "early-by-bucket", "a quorum read in a bucket with r = 1 waits for no repair",
+             "simulation:QuorumReads.InABucketThatReadsFromOneRepairBeforeTheyAnswer")
+RINGKV_PLANT(kUpdateFromNearest, "update-from-nearest", "an update in a bucket with r = 1 reads one copy",
+             "simulation:QuorumReads.OfAnUpdateInABucketThatReadsFromOneHearEveryOwner")
+RINGKV_PLANT(kConfirmByEveryBucket, "confirm-by-every-bucket", "a bucket with r = 1 makes all gets wait for every owner",
+             "simulation:QuorumReads.DoNotWaitForAFarOwnerBecauseABucketReadsFromOne")
+RINGKV_PLANT(kDropUnconfirmedHedge, "drop-unconfirmed-hedge", "a client drops the hedge of a get with r = 1",
+             "simulation:NearReads.AreAnsweredByTheHedgeOfTheirClient")
+RINGKV_PLANT(kMeasureNoRoundTrips, "measure-no-round-trips", "all members count as near",
+             "simulation:NearReads.AskTheNearestOwner")
+
+// Hot keys
+RINGKV_PLANT(kJoinRunningRead, "join-running-read", "a get shares a read that began before it",
+             "simulation:HotKeys.ASharedReadIsNeverOlderThanItsWaitersStart")
+
+// Ordered buckets
+RINGKV_PLANT(kContextOfGroup, "context-of-group", "a context is bound to its key's group",
+             "simulation:Ranges.AContextOfANeighbourReplacesNothing")
+RINGKV_PLANT(kRangePastHorizon, "range-past-horizon", "a page goes beyond the slowest owner",
+             "simulation:Ranges.EndAPageWhereTheSlowestOwnerHasStopped")
+RINGKV_PLANT(kRangeWithoutFloors, "range-without-floors", "an absence never overrules a version in a range",
+             "simulation:Ranges.DoNotShowAKeyWhoseTombstoneIsGone")
+RINGKV_PLANT(kWindowGap, "window-gap", "a round skips keys between two windows",
+             "simulation:LargeGroups.ARoundFetchesTheKeysBetweenItsWindows")
+RINGKV_PLANT(kDropOutsideWindow, "drop-outside-window", "a round erases unlisted keys outside its window",
+             "simulation:LargeGroups.ARoundErasesJustWhatWasDeleted")
+RINGKV_PLANT(kOverruleUnaudited, "overrule-unaudited", "a lost record of a group passes for a deleted one",
+             "simulation:LargeGroups.ALostRecordIsNotDeletedByAGet")
+RINGKV_PLANT(kLimitMerges, "limit-merges", "a full group refuses the copies of other owners",
+             "simulation:FullGroups.StillTakeTheCopiesOfOtherOwners")
+
+// Watches
+RINGKV_PLANT(kReadBeforeSubscribe, "read-before-subscribe", "a watch reads before it subscribes",
+             "simulation:Watching.MissesNoPutWhileItSubscribes")
+RINGKV_PLANT(kEventFromOneCopy, "event-from-one-copy", "a watch answers from one owner's copy",
+             "simulation:Watching.NeverGoesBackInTimeAtAnotherNode")
+
+// Consistent buckets. kStaleEpoch applies to them too.
+RINGKV_PLANT(kForgetPromises, "forget-promises", "a restart doesn't raise the fences to the ceiling",
+             "history:RegisterPromises.SurviveARestart")
+RINGKV_PLANT(kKeepFenceLow, "keep-fence-low", "catching up doesn't raise the fence",
+             "history:RegisterPromises.ReturnToAnEmptiedOwnerAsAFence")
+RINGKV_PLANT(kVoteIncomplete, "vote-incomplete", "an owner votes while it is catching up",
+             "history:RegisterVotes.AreNotCastByAnOwnerThatIsCatchingUp")
+RINGKV_PLANT(kCatchUpInOldEpoch, "catch-up-in-old-epoch", "an owner that lost data catches up without a new epoch",
+             "history:RegisterVotes.ThatTheirOwnerHasLostAreNotCounted")
+RINGKV_PLANT(kOneList, "one-list", "a moving key needs a majority of its read list only",
+             "history:MovingRegisters.NeedAMajorityOfTheNextOwnersToo")
+RINGKV_PLANT(kValueFromGainer, "value-from-gainer", "a proposer takes the value of a future owner",
+             "history:MovingRegisters.DoNotTakeTheStaleValueOfAFutureOwner")
+RINGKV_PLANT(kCountCopies, "count-copies", "a quick get counts a copy from anti-entropy as a vote",
+             "history:CompetingProposers.DoNotMakeACopyPassForAVote")
+RINGKV_PLANT(kIgnoreOwnerMark, "ignore-owner-mark", "a quick get counts votes that were cast for other owners",
+             "history:MovingRegisters.DoNotCountVotesThatWereCastForOtherOwners")
+RINGKV_PLANT(kApplyAgain, "apply-again", "a proposer applies a write again that may have taken effect",
+             "history:CompetingProposers.DoNotApplyAWriteAgainThatWasReplaced")
+RINGKV_PLANT(kMarkerRevisionZero, "marker-revision-zero", "a round that finds nothing gives its marker the revision 0",
+             "history:CompetingProposers.DoNotApplyAWriteAgainThatWasDeletedAndErased")
+RINGKV_PLANT(kPlainTombstone, "plain-tombstone", "a delete in a consistent bucket is an ordinary tombstone",
+             "history:DeleteMarkers.AreNotErasedLikeTombstones")
+RINGKV_PLANT(kRetireByMajority, "retire-by-majority", "a majority suffices to retire a delete marker",
+             "history:DeleteMarkers.AreNotRetiredWhileAnOwnerIsSilent")
+RINGKV_PLANT(kRetireBeforeHandover, "retire-before-handover", "a marker is retired while a former owner has data",
+             "history:DeleteMarkers.AreNotRetiredWhileAFormerOwnerHasData")
+RINGKV_PLANT(kRetireWithoutContexts, "retire-without-contexts", "a retired marker doesn't cover what the owners have seen",
+             "history:DeleteMarkers.CoverWhatEveryOwnerHasSeenWhenTheyAreRetired")
+RINGKV_PLANT(kTombstoneNewTime, "tombstone-new-time", "the final tombstone gets a new time instead of the marker's ballot",
+             "history:DeleteMarkers.BecomeTombstonesThatDoNotReplaceALaterWrite")
+
+// Sites
+RINGKV_PLANT(kIgnoreHost, "ignore-host", "two copies of a key may share a host",
+             "simulation:SharedHosts.TakeOnlyOneCopyOfAKeyWithThemWhenTheyFail")
+RINGKV_PLANT(kCountFarAck, "count-far-ack", "a local put counts owners in other sites",
+             "history:LocalPuts.DoNotCountTheOwnersOfAnotherSite")
+RINGKV_PLANT(kLocalOneList, "local-one-list", "a local put ignores its site's next list",
+             "history:LocalPuts.NeedAQuorumOfTheSitesNextOwnersToo")
+RINGKV_PLANT(kRetryOtherScope, "retry-other-scope", "the read of a local write is global",
+             "simulation:LocalPuts.ReadInTheirOwnScope")
+RINGKV_PLANT(kFarFallback, "far-fallback", "a fallback node may be in another site",
+             "simulation:LocalPuts.CountOnlyTheFallbackNodesOfTheirSite")
+RINGKV_PLANT(kServeJoiningSite, "serve-joining-site", "a site serves local requests while it joins or leaves",
+             "history:ChangingSites.TakeNoLocalWriteWhileTheyLeave")
+RINGKV_PLANT(kConfirmInOtherSite, "confirm-in-other-site", "copies in another site confirm a local get",
+             "history:LocalGets.AreNotConfirmedByCopiesInAnotherSite")
+RINGKV_PLANT(kShareAcrossScopes, "share-across-scopes", "gets of different scopes share a read",
+             "history:LocalGets.ShareNoReadWithGlobalOnes")
+RINGKV_PLANT(kWholeFromFar, "whole-from-far", "an owner catches up without its own site",
+             "history:CatchingUpInSites.NeedsTheOwnersOfTheOwnSite")
+RINGKV_PLANT(kTakeOverGlobally, "take-over-globally", "a takeover doesn't count the owners of each site",
+             "history:TakeoversInSites.WaitForTheOwnersOfEachSite")
+RINGKV_PLANT(kFinishGlobally, "finish-globally", "a change ends while a site can still read by the old ring",
+             "history:FinishingInSites.WaitsUntilNoLocalQuorumReadsByTheOldRing")
+RINGKV_PLANT(kAutoRemoveSite, "auto-remove-site", "a site that is cut off is removed automatically",
+             "history:AutoRemovalInSites.SparesASiteThatIsCutOff")
+RINGKV_PLANT(kBackUpOneSite, "back-up-one-site", "a backup doesn't count the owners of each site",
+             "history:BackupsOfSites.ReadEnoughOwnersOfEachSite")
+RINGKV_PLANT(kSkipFarRounds, "skip-far-rounds", "anti-entropy leaves out the owners in other sites",
+             "simulation:CrossingOnce.AWipedNodeStillGetsWhatOnlyTheOtherSiteHas")
+RINGKV_PLANT(kPullFromFarAtOnce, "pull-from-far-at-once", "every owner of a site pulls a missing partition from afar",
+             "simulation:CrossingOnceToANewSite.ThreeOwnersGetOneCopy")
+
+// The cluster secret
+RINGKV_PLANT(kTrustUnprovenSeed, "trust-unproven-seed", "an empty node believes a seed without the secret",
+             "simulation:SecretFounders.DoNotCountANodeWithAnotherSecret")
+RINGKV_PLANT(kReplayProof, "replay-proof", "a proof of the secret is valid with any key",
+             "simulation:SecretCluster.RefusesAProofThatAStrangerRelays")
+RINGKV_PLANT(kAdmitByOldCa, "admit-by-old-ca", "any CA in a member's secret admits a node",
+             "simulation:SecretCluster.AdmitsNobodyByTheFormerCa")
+RINGKV_PLANT(kStoreCaKey, "store-ca-key", "members send and store the keys of the secret",
+             "simulation:SecretCluster.NeitherSendsNorStoresAKeyOfTheSecret")
+
+// Snapshots and sick nodes
+RINGKV_PLANT(kTrustLiveSnapshot, "trust-live-snapshot", "a node ignores how far the members have seen it sync",
+             "simulation:LiveSnapshot.OfAnOwnerThatOnlyVotedGrantsNoSecondLock")
+RINGKV_PLANT(kAnnounceUnsynced, "announce-unsynced", "a batch is announced before it is synced",
+             "simulation:LiveSnapshot.IsNotSuspectedAfterAPowerCut")
+RINGKV_PLANT(kNeverSyncBuffered, "never-sync-buffered", "buffered writes wait for the next synced one",
+             "simulation:BufferedPuts.SurviveAPowerCutAfterASecond")
+RINGKV_PLANT(kIgnoreStalledDisk, "ignore-stalled-disk", "a node with a stalled disk calls itself fit",
+             "simulation:SickNode.WithAHangingDiskIsNoWorseThanADeadOne")
+RINGKV_PLANT(kRefuseWhenFull, "refuse-when-full", "a full owner doesn't hand its clients' writes on",
+             "simulation:SickNode.WithAFullDiskIsNoWorseThanADeadOne "
+             "simulation:OlderForwarders.GetTheRefusalAfterWhichTheyTryTheNextOwner")
+RINGKV_PLANT(kStopWithoutHandover, "stop-without-handover", "a node stops without telling the members",
+             "simulation:PlannedRestart.FailsNoRequest")
+RINGKV_PLANT(kSkipOwnAncestor, "skip-own-ancestor", "a proposer overlooks its write among a state's ancestors",
+             "simulation:CompetingProposers.FindTheirWriteAmongTheAncestors")
+
+// Busy consistent keys
+RINGKV_PLANT(kLastNotBallot, "last-not-ballot", "a round's last write keeps its counted revision",
+             "simulation:BusyKey.AppliesALostRoundOnlyOnce")
+RINGKV_PLANT(kNoteLastOnly, "note-last-only", "only a round's last write notes the ballot",
+             "simulation:BusyKey.AppliesALostRoundOnlyOnce")
+RINGKV_PLANT(kNoRoom, "no-room", "a round counts revisions beyond its ballot",
+             "replication:RegisterBatch.NeverCountsBeyondItsBallot")
+RINGKV_PLANT(kBatchOnNothing, "batch-on-nothing", "a round that finds no version makes several writes",
+             "replication:RegisterBatch.MakesOneWriteIfItFindsNothing")
+RINGKV_PLANT(kAnswerLateJob, "answer-late-job", "a proposer's get answers a write that came after it began",
+             "simulation:BusyKey.AnswersNoConditionByAnOlderGet")
+
+// Admission
+RINGKV_PLANT(kAdmitEverything, "admit-everything", "a node starts every request at once",
+             "simulation:Flood.LeavesAQuietClientAlone")
+RINGKV_PLANT(kAdmitInArrivalOrder, "admit-in-arrival-order", "waiting requests start in the order of their arrival",
+             "simulation:Flood.LeavesAQuietClientAlone")
+RINGKV_PLANT(kAdmitIgnoresDistance, "admit-ignores-distance", "the window doesn't allow for round trips",
+             "simulation:Flood.KeepsItsRateOverLongLinks")
+RINGKV_PLANT(kAdmitCountsFrozen, "admit-counts-frozen", "writes that were forwarded to a frozen node keep their places",
+             "simulation:Flood.IsNotCausedByAFrozenOwner")
+
+// Atomic writes
+RINGKV_PLANT(kReadPastIntent, "read-past-intent", "a get returns the value beside an intent",
+             "simulation:AtomicAttempts.WriteEverythingIfTheCoordinatorDiesAfterTheCommit")
+RINGKV_PLANT(kScanPastIntent, "scan-past-intent", "a scan returns the value beside an intent",
+             "simulation:AtomicIntents.AreShownByScansOnceCommitted")
+RINGKV_PLANT(kExpireUnderIntent, "expire-under-intent", "an expiry removes a value together with its intent",
+             "simulation:AtomicIntents.OutliveAValueThatExpires")
+RINGKV_PLANT(kRetireIntent, "retire-intent", "a marker is retired with its intent",
+             "simulation:AtomicIntents.AreNotRetiredWithTheirMarker")
+RINGKV_PLANT(kNoIntentForReads, "no-intent-for-reads", "a key that is only read or checked gets no intent",
+             "simulation:AtomicAttempts.LockTheKeysThatTheyOnlyCheck")
+RINGKV_PLANT(kResendIntent, "resend-intent", "an intent is sent again after an unknown outcome",
+             "simulation:AtomicOwners.ThatFreezeDoNotRepeatAWrite")
+RINGKV_PLANT(kSameNumber, "same-number", "a new attempt keeps the number of the abandoned one",
+             "simulation:AtomicAttempts.AreNotCommittedByTheNextAttemptOfTheirSlot")
+RINGKV_PLANT(kDecideTwice, "decide-twice", "a decision replaces an earlier one of the same attempt",
+             "simulation:AtomicAttempts.CannotCommitAfterAnAbort")
+RINGKV_PLANT(kRemoveWithoutAbort, "remove-without-abort", "an undecided intent is removed, and no abort is stored",
+             "simulation:AtomicAttempts.CannotCommitAfterAnAbort")
+RINGKV_PLANT(kIgnoreSlotNumber, "ignore-slot-number", "the decision of a later attempt counts for an earlier one",
+             "simulation:AtomicAttempts.AreNotCommittedByTheNextAttemptOfTheirSlot")
+RINGKV_PLANT(kSettleAnyIntent, "settle-any-intent", "an intent is settled by the decision of another attempt",
+             "simulation:AtomicAttempts.RemoveOnlyTheirOwnIntents")
+RINGKV_PLANT(kRemoveChangesRevision, "remove-changes-revision", "removing an intent changes the revision that clients see",
+             "simulation:AtomicIntents.WakeWatchersOnlyWithANewValue")
+RINGKV_PLANT(kAbandonInDoubt, "abandon-in-doubt", "an attempt is abandoned although its commit may take effect",
+             "simulation:AtomicAttempts.AreNotAbandonedWhileTheirCommitIsInDoubt")
+RINGKV_PLANT(kReuseSlotEarly, "reuse-slot-early", "a slot is used again before all intents are applied",
+             "simulation:AtomicAttempts.KeepTheirSlotUntilAllIsApplied")
+RINGKV_PLANT(kEraseSlot, "erase-slot", "a slot's decision expires",
+             "simulation:AtomicAttempts.WriteEverythingIfTheCoordinatorDiesAfterTheCommit")
+RINGKV_PLANT(kRetryRunsAgain, "retry-runs-again", "another boot runs a repeated atomic write",
+             "simulation:AtomicRepetitions.NeverRunAtAnotherBoot")
+RINGKV_PLANT(kReadOnce, "read-once", "an atomic read gets its keys only once",
+             "simulation:AtomicReads.NeverShowHalfOfAWrite")
+RINGKV_PLANT(kAbsentTwice, "absent-twice", "two gets that find a key absent count as equal",
+             "simulation:AtomicReads.FindAValueThatMovesBackAndForth")
+RINGKV_PLANT(kNoSweep, "no-sweep", "the sweeper leaves intents alone",
+             "simulation:AtomicAttempts.AreSettledByTheSweeperIfNobodyAsks")
+RINGKV_PLANT(kNoPriority, "no-priority", "an older attempt waits as long as a younger one",
+             "simulation:AtomicAttempts.EndADeadlockAtOnce")
+RINGKV_PLANT(kSettleNeedsSpace, "settle-needs-space", "a full disk refuses to decide or settle an attempt",
+             "simulation:AtomicLimits.FullDisksStillDecideAndSettle")
+
+// Mirrors
+RINGKV_PLANT(kMirrorTrustsListing, "mirror-trusts-listing", "a comparison applies what it lists, without a get",
+             "simulation:Mirroring.ConfirmsAPutThatOneOwnerHas")
+RINGKV_PLANT(kMirrorSkipsComparison, "mirror-skips-comparison", "another view's cursor is answered at once",
+             "simulation:Mirroring.DoesNotGoBackAtANodeWhoseViewIsBehind")
+RINGKV_PLANT(kMirrorIgnoresDisagreement, "mirror-ignores-disagreement", "a comparison skips a deleted key on which owners differ",
+             "simulation:Mirroring.ConfirmsADeleteThatOneOwnerHas")
+RINGKV_PLANT(kMirrorDropsNotice, "mirror-drops-notice", "a notice during a round is forgotten",
+             "simulation:Mirroring.ReadsAKeyThatIsNamedDuringARound")
+RINGKV_PLANT(kMirrorKeepsMissing, "mirror-keeps-missing", "a replaced slice keeps its absent keys",
+             "simulation:Mirroring.DropsAKeyThatItsNextViewNeverHad")
+RINGKV_PLANT(kMirrorIgnoresExpiry, "mirror-ignores-expiry", "a view sets no alarm for an expiry",
+             "simulation:Mirroring.DropsAKeyWhenItExpires")
+
+// Idle loops
+RINGKV_PLANT(kRestWhileBusy, "rest-while-busy", "a node leaves out ticks while it has work under way",
+             "simulation:RestingNodes.AnswerWithinOneTickOfADeadline")
