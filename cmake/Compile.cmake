@@ -1,5 +1,6 @@
 # Precompiled headers that targets share. They don't pay for large units, which parse each header only a few times.
-if(RINGKV_LARGE_UNITS)
+# Without units, nothing would rename the local names that these headers declare too (LocalNames.cmake).
+if(RINGKV_LARGE_UNITS OR NOT RINGKV_UNITY_BUILD)
   set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 endif()
 

@@ -14,10 +14,11 @@ endif()
 set(RINGKV_WHOLE_FOLDERS "^(client/backup|replication/coordinator|runtime|tools/kvctl)/(format|restore|reads|tls|files|text)$")
 
 # A source goes into the first large unit that has a matching pattern. Each target has its own units of these names.
-# No put or get runs the code of the unit `cold`, so that unit gets RINGKV_LITTLE_OPTIMISATION.
+# Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
 set(RINGKV_LARGE_UNIT_NAMES cold io core main)
 set(RINGKV_LARGE_UNIT_cold
-  "^client/(backup|api/(admin|json|lock|mirror))/"
+  "^client/(backup|api/(admin|lock|mirror))/"
+  "^client/api/json/json_(credentials|reports)\\."
   "^node/(monitoring|security)/"
   "^node/c_api/(bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."

@@ -1,7 +1,7 @@
 """Generates the man pages and the bash and zsh completion of ringkv's programs from their help.
 
 The programs are taken from $RINGKV_BIN, or else from build/release/bin.
-Example: python3 packaging/describe_programs.py /usr/local/share
+Example: RINGKV_BIN=build/dist-tree/bin python3 packaging/describe_programs.py /usr/local/share
 """
 import argparse
 import pathlib

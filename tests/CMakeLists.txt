@@ -1,6 +1,9 @@
 find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
+# A suite at a low priority may get little CPU time until all real-time suites have ended (tools/lib/run_tests.py).
+set(low_priority_timeout 3000)
+
 set(test_options -O1 $<$<CONFIG:Release>:-g0>)
 function(ringkv_test_headers target)
   ringkv_precompiled_headers(${target} <gtest/gtest.h> ${ARGN})
@@ -95,6 +98,6 @@ if(RINGKV_BUILD_TOOLS AND RINGKV_PLANTS)
     target_link_libraries(${room}_planted PRIVATE ringkv_planted_main)
   endforeach()
   add_test(NAME planted COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/planted_test.py -v)
-  set_tests_properties(planted PROPERTIES TIMEOUT 1800
+  set_tests_properties(planted PROPERTIES TIMEOUT ${low_priority_timeout}
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endif()

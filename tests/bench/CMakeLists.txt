@@ -14,6 +14,7 @@ if(RINGKV_BUILD_TOOLS)
   add_executable(bare_limit bare/bare_limit.cc bare/bare_node.cc bare/bare_store.cc bare/rocksdb_alone.cc)
   target_include_directories(bare_limit PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(bare_limit PRIVATE ringkv_kvbench)
+  ringkv_unity(bare_limit)
   ringkv_use_jemalloc(bare_limit)  # what it is compared with has no head start
 
   add_executable(request_trace instructions/request_trace.cc)

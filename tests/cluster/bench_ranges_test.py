@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 from benching import bench_until_some
-from processes import BIN, DONE, FAILED, ROOT, Node, clean_environment, free_ports, run, statistic, wait_until
+from processes import BIN, DONE, FAILED, ONCE, ROOT, Node, clean_environment, free_ports, run, statistic, wait_until
 
 SHORT = ("--warm-up", "0.1", "--duration", "0.3", "--durability", "buffered", "--json")
 
@@ -84,6 +84,7 @@ class Demos(unittest.TestCase):
         return subprocess.run([ROOT / "tools/demo", *words], capture_output=True, text=True, timeout=500,
                               env=clean_environment() | variables)
 
+    @unittest.skipIf(ONCE, "for --all")
     def test_each_target_gets_a_ratio(self):
         """On a loaded machine a rate can be zero, so only the ratios of times must be numbers."""
         for name, targets, times in (("ordered", 7, 5), ("watch", 3, 2), ("mirror", 6, 0)):

@@ -2,7 +2,7 @@
 import unittest
 
 from benching import bench_once, bench_until_some
-from processes import DONE, FAILED, Node, run, statistic
+from processes import DONE, FAILED, ONCE, Node, run, statistic
 
 QUICK = ("--connections", "3", "--depth", "4", "--keys", "500", "--duration", "0.3", "--json")
 
@@ -108,6 +108,7 @@ class Bench(unittest.TestCase):
                 return table
         self.fail(f"a measurement has counted nothing: {table}")
 
+    @unittest.skipIf(ONCE, "for --all")
     def test_a_comparison_measures_what_is_installed_and_names_what_is_not(self):
         table = self.comparison()
         rows = {row["system"]: row for row in table["rows"]}

@@ -23,6 +23,7 @@ BIN = pathlib.Path(os.environ.get("RINGKV_BIN", pathlib.Path(__file__).parents[2
 NODE_MODULES = ROOT / "build/javascript/node_modules"  # NODE_PATH for the npm packages of tools/javascript
 WAIT_S = 60  # for anything; a sanitizer's build on a busy machine is slow
 LONG = bool(os.environ.get("RINGKV_LONG"))
+ONCE = bool(os.environ.get("TEST_ONCE"))  # tools/test runs without --all
 DONE, NOT_FOUND, WRONG_USE, FAILED, UNKNOWN, FORBIDDEN = range(6)  # exit codes
 DROPPED_AT_ONCE = ("--drop-grace", "0s")
 ROUNDS_OFF = ("--anti-entropy-interval", "0s")

@@ -28,7 +28,7 @@ class CurrentLibraries(unittest.TestCase):
         if not all((ENVIRONMENT / "bin" / program).exists() for program in ("g++", "lua")):
             output_of("micromamba", "create", "--yes", "--prefix", ENVIRONMENT, "--override-channels", "--channel",
                       "conda-forge", *PACKAGES)
-        in_environment("cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release",
+        in_environment("cmake", "-S", ROOT, "-B", BUILD, "--preset", "dist",
                        "-DCMAKE_CXX_COMPILER=g++", f"-DCMAKE_PREFIX_PATH={ENVIRONMENT}",
                        "-DRINGKV_STATIC_DEPENDENCIES=OFF")
         in_environment("cmake", "--build", BUILD, "--target", "ringkv_shared", "kvnode", "kvctl", "storage_test",

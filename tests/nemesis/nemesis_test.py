@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 
 from history import Violation, calls_of
 from locks_checker import check_locks
-from processes import BIN, LONG, ROOT
+from processes import BIN, LONG, ONCE, ROOT
 from ranges_checker import check_ranges
 from service_checker import check_service
 from sites_checker import as_seen_in, check_sites_agree
@@ -30,6 +30,7 @@ class Runs(unittest.TestCase):
         return subprocess.run([ROOT / "tools/nemesis", *words], capture_output=True, text=True, timeout=600,
                               env={**os.environ, "RINGKV_BIN": str(BIN), "TMPDIR": str(self.folder)})
 
+    @unittest.skipIf(ONCE, "for --all")
     def test_a_minute_of_faults_breaks_no_promise(self):
         run = self.nemesis("--minutes", "1", "--seed", "1", "--plot", self.folder / "timeline.svg")
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
@@ -60,6 +61,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"(?m)^double winner: .* have both ")
 
+    @unittest.skipIf(ONCE, "for --all")
     def test_nodes_that_forget_what_a_delete_has_seen_are_caught(self):
         run = self.nemesis("--minutes", "0.1", "--faults", "kill", "--no-tls", "--plant", "forget-tombstone-context")
         self.assertEqual(run.returncode, 1, run.stdout + run.stderr)

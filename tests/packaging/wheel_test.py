@@ -12,7 +12,7 @@ import unittest
 import zipfile
 
 from debian_root import AS_NOBODY, CACHE, DebianRoot, output_of
-from processes import BIN, LONG, ROOT
+from processes import LONG, ROOT
 
 BUILD_WHEEL = ROOT / "packaging/build-wheel"
 
@@ -46,7 +46,8 @@ def setUpModule():
         if not (ROOT / "build/wheel-tools/bin/auditwheel").exists():
             raise unittest.SkipTest("needs micromamba, for packaging/build-wheel --install-tools")
         folder = unittest.enterModuleContext(tempfile.TemporaryDirectory())
-        WHEEL = pathlib.Path(output_of([BUILD_WHEEL, BIN.parent / "lib/libringkv.so.0", folder]).strip())
+        subprocess.run([ROOT / "tools/build", "--preset", "dist", "ringkv_shared"], check=True)
+        WHEEL = pathlib.Path(output_of([BUILD_WHEEL, ROOT / "build/dist-tree/lib/libringkv.so.0", folder]).strip())
 
 
 class Arguments(unittest.TestCase):

@@ -7,6 +7,6 @@ foreach(test IN LISTS script_tests)
   cmake_path(GET test STEM name)
   string(REGEX REPLACE "_test$" "" name ${name})
   add_test(NAME scripts.${name} COMMAND python3 ${test} -v)
-  set_tests_properties(scripts.${name} PROPERTIES TIMEOUT 600
+  set_tests_properties(scripts.${name} PROPERTIES TIMEOUT ${low_priority_timeout}
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()

@@ -1,6 +1,5 @@
 ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation)
-# It runs at a low priority, so it may get little CPU time until the real-time suites have ended.
-set_tests_properties(simulation PROPERTIES TIMEOUT 1800)
+set_tests_properties(simulation PROPERTIES TIMEOUT ${low_priority_timeout})
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
 add_executable(shopping_carts shopping_carts/shopping_carts.cc)
 target_link_libraries(shopping_carts PRIVATE ringkv_simulation)
@@ -53,5 +52,5 @@ set_tests_properties(simulation_no_plants_for_users PROPERTIES PASS_REGULAR_EXPR
 # Each fault that can be planted is found: a check of the simulator itself.
 add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v Plants)
 add_test(NAME simulation_plant_switch COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v Switch)
-set_tests_properties(simulation_plants simulation_plant_switch PROPERTIES TIMEOUT 1800
+set_tests_properties(simulation_plants simulation_plant_switch PROPERTIES TIMEOUT ${low_priority_timeout}
   ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")

@@ -62,8 +62,9 @@ def prepare_programs() -> Path:
         *sorted(ROOT.glob("tools/compare/driver/*.go")))
     if given := os.environ.get("RINGKV_BIN"):
         return Path(given).resolve()
-    subprocess.run([ROOT / "tools/build", "kvnode", "kvctl", "kvbench"], stdout=sys.stderr, check=True)
-    return ROOT / "build/release/bin"
+    subprocess.run([ROOT / "tools/build", "--preset", "dist", "kvnode", "kvctl", "kvbench"], stdout=sys.stderr,
+                   check=True)
+    return ROOT / "build/dist-tree/bin"
 
 
 def plan_rows(builds: list[Ringkv], etcd: Etcd, *, single: Valkey, replicated: Valkey, synced: Valkey) -> list[Row]:

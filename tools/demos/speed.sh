@@ -13,7 +13,7 @@
 #
 # Usage: tools/demo speed [STEP…]
 # RINGKV_DEMO_SECONDS (2) and RINGKV_DEMO_ROUNDS (3) set the length and number of measurements. RINGKV_BIN names a folder of
-# binaries to measure instead of building them.
+# binaries to measure instead of building the preset dist.
 # shellcheck shell=bash disable=SC2317  # Steps and measurements are called by name.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -35,9 +35,10 @@ seconds=${RINGKV_DEMO_SECONDS:-2} rounds=${RINGKV_DEMO_ROUNDS:-3}
 [[ $rounds =~ ^[1-9][0-9]?$ ]] || refuse "RINGKV_DEMO_ROUNDS '$rounds' isn't a number from 1 to 99"
 if [ -z "${RINGKV_BIN:-}" ]; then
   tools/install-packages benchmarks
-  tools/build kvnode kvctl kvbench bare_limit micro_bench
+  tools/build --preset dist kvnode kvctl kvbench bare_limit micro_bench
 fi
-bin=${RINGKV_BIN:-$PWD/build/release/bin}
+bin=${RINGKV_BIN:-$PWD/build/dist-tree/bin}
+export RINGKV_BIN=$bin # for tools/cluster
 scratch=$(mktemp -d)
 base_port=${RINGKV_DEMO_PORT:-28400}
 keys=100000

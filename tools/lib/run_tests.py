@@ -25,9 +25,8 @@ DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|gossip|replica
 # These suites repeat what others check once. They run with --all, or when they are asked for by name.
 REPETITION = {
     "the search for planted faults": ("planted", "simulation_plants"),
-    "benchmarks": ("instructions", "cluster.bench", "cluster.bench_ranges"),
-    "floods": ("cluster.overload",),
-    "soaks": ("cluster.soak", "cluster.flapping", "nemesis"),
+    "benchmarks": ("instructions",),
+    "soaks": ("cluster.soak", "cluster.flapping"),
 }
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
@@ -135,7 +134,7 @@ def left_out_of(suites: Sequence[str], prefixes: Sequence[str]) -> set[str]:
 
 def show_left_out(left_out: set[str]) -> None:
     print("`tools/test --all` also runs what this run left out:")
-    print("  further seeds and repeats of the tests that have them")
+    print("  further seeds, and the benchmark and soak cases of other suites")
     for kind, names in REPETITION.items():
         if left_out.intersection(names):
             print(f"  {kind}: {' '.join(name for name in names if name in left_out)}")

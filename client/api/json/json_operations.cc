@@ -16,7 +16,7 @@ namespace {
 constexpr size_t kJsonOperationsMax = 1'000;
 
 // A number or a decimal string. The parser reads a number that is too large as a floating-point one.
-std::optional<int64_t> amount_of(JsonFields& fields, const std::string& name) {
+std::optional<int64_t> amount_from_json(JsonFields& fields, const std::string& name) {
   const nlohmann::json* given = fields.find(name);
   if (given == nullptr) return std::nullopt;
   const std::string text = given->is_string() ? given->get<std::string>() : given->dump();
@@ -28,7 +28,7 @@ std::optional<int64_t> amount_of(JsonFields& fields, const std::string& name) {
 }
 
 Operation read_incr(JsonFields& fields) {
-  const int64_t amount = amount_of(fields, "by").value_or(1);
+  const int64_t amount = amount_from_json(fields, "by").value_or(1);
   std::optional<std::string> field = fields.bytes("field");
   return field ? Operation::hash_increment(*std::move(field), amount) : Operation::increment(amount);
 }
@@ -36,7 +36,7 @@ Operation read_incr(JsonFields& fields) {
 template <Operation::Kind kKind>
 Operation read_bound(JsonFields& fields) {
   fields.require("bound");
-  Operation operation{.kind = kKind, .amount = amount_of(fields, "bound").value_or(0)};
+  Operation operation{.kind = kKind, .amount = amount_from_json(fields, "bound").value_or(0)};
   if (std::optional<std::string> field = fields.bytes("field"))
     operation.entries.push_back({*std::move(field)});
   return operation;
