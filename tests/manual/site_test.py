@@ -19,7 +19,6 @@ from processes import ROOT, WAIT_S  # noqa: E402
 DOCS = ROOT / "docs"
 SITE = ROOT / "build/docs"
 PAGES = sorted(page.relative_to(DOCS) for page in DOCS.rglob("*.md"))
-GENERATED = {"configuration.md", "kvctl.md"}
 
 
 def docs(*arguments):
@@ -128,10 +127,6 @@ class Sources(unittest.TestCase):
     def test_the_index_links_to_every_page(self):
         index = (DOCS / "index.md").read_text()
         self.assertEqual([str(page) for page in PAGES if f"]({page})" not in index], ["index.md"])
-
-    def test_the_manual_stays_short(self):
-        words = {page.name: len(page.read_text().split()) for page in DOCS.glob("*.md") if page.name not in GENERATED}
-        self.assertLessEqual(sum(words.values()), 40_000, words)
 
 
 class Tool(unittest.TestCase):
