@@ -109,6 +109,8 @@ class Atomic(HttpTest):
                 (entry("delete", "k", value=""), "doesn't apply"), (put("k", ops=[]), "doesn't apply"),
                 (update("k"), "ops is empty"), (update("k", INCR, {"op": "at_most"}), "ops[1]: field bound is missing"),
                 (update("k", {"op": "at_least", "bound": 0.5}), "whole number"), (update("text", INCR), "integer"),
+                (update("k", {"op": "incr", "by": None}), "field by is null"),
+                (update("k", {"op": "at_least", "bound": None}), "field bound is null"),
                 (entry("get", "first", bucket="shop"), "only once"), (put("k", bucket="latest"), "not consistent"),
                 (put("k", bucket="nowhere"), "nowhere")):
             with self.subTest(wrong):

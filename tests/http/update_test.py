@@ -167,6 +167,11 @@ class Updates(unittest.TestCase):
         for op in (incr(), incr(field="f"), *sadd("a")):
             self.assert_error(self.post("k", op, query="?bucket=cache"), 400, "INVALID_ARGUMENT", "last-writer-wins")
 
+    def test_null_is_no_amount_and_elsewhere_means_absent(self):
+        for op in incr(by=None), incr(by=None, field="f"):
+            self.assert_error(self.post("nan", op), 400, "INVALID_ARGUMENT", "ops[0]: field by is null")
+        self.assertEqual(self.post("nan", incr(by=2, field=None, bound=None)).json["results"], ["2"])
+
     def test_a_malformed_update_is_named(self):
         for ops, words in (([], "is empty"), ([{}], "op"), ([{"op": "lpush"}], "'lpush'"), ([incr(by=1.5)], "by"),
                            ([incr(by=2**63)], "64 bits"), ([incr(by=True)], "by"), ([incr(member="m")], "member"),

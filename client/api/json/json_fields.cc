@@ -93,6 +93,10 @@ void JsonFields::require(const std::string& name) {
   if (find(name) == nullptr) refuse(name, "is missing");
 }
 
+void JsonFields::refuse_null(const std::string& name, std::string_view advice) {
+  if (object_.contains(name) && find(name) == nullptr) refuse(name, cat("is null: ", advice));
+}
+
 std::optional<std::string> JsonFields::text(const std::string& name) {
   const nlohmann::json* value = find(name);
   if (value == nullptr) return std::nullopt;
@@ -131,8 +135,7 @@ std::optional<uint64_t> JsonFields::number(const std::string& name, uint64_t lea
 }
 
 std::optional<uint64_t> JsonFields::revision(const std::string& name) {
-  if (object_.contains(name) && find(name) == nullptr)
-    return refuse(name, "is null: give a revision, or 0 if the key must be absent");
+  refuse_null(name, "give a revision, or 0 if the key must be absent");
   return number(name, 0, std::numeric_limits<uint64_t>::max());
 }
 

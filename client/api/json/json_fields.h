@@ -36,6 +36,8 @@ class JsonFields {
   const nlohmann::json* find(const std::string& name) const;
   // Records an error unless the field is there.
   void require(const std::string& name);
+  // Records an error if the field is null. `advice` says what to give instead.
+  void refuse_null(const std::string& name, std::string_view advice);
 
   std::optional<std::string> text(const std::string& name);
   std::optional<std::string> base64(const std::string& name);

@@ -17,6 +17,7 @@ constexpr size_t kJsonOperationsMax = 1'000;
 
 // A number or a decimal string. The parser reads a number that is too large as a floating-point one.
 std::optional<int64_t> amount_from_json(JsonFields& fields, const std::string& name) {
+  fields.refuse_null(name, "give a whole number; JavaScript writes NaN and Infinity as null");
   const nlohmann::json* given = fields.find(name);
   if (given == nullptr) return std::nullopt;
   const std::string text = given->is_string() ? given->get<std::string>() : given->dump();
@@ -35,8 +36,8 @@ Operation read_incr(JsonFields& fields) {
 
 template <Operation::Kind kKind>
 Operation read_bound(JsonFields& fields) {
-  fields.require("bound");
   Operation operation{.kind = kKind, .amount = amount_from_json(fields, "bound").value_or(0)};
+  fields.require("bound");
   if (std::optional<std::string> field = fields.bytes("field"))
     operation.entries.push_back({*std::move(field)});
   return operation;
