@@ -45,6 +45,21 @@ class Layouts(FileCase):
         content = "".join(f'{{"key": {number}, "value": {value} }}\n' for number, value in enumerate(values))
         self.assertEqual(self.load("a.jsonl", content), {str(number): value for number, value in enumerate(values)})
 
+    def test_a_key_that_is_a_floating_point_number_gets_a_warning(self):
+        content = json_lines(*({"key": key, "value": "v"} for key in (1, 1.0, "2.0", 1e21)))
+        for flags in (), ("--key-field", "key", "--whole-line"):
+            self.assertEqual(set(self.load("a.jsonl", content, *flags)), {"1", "1.0", "2.0", "1e+21"})
+            self.assert_said("1.0 and 1 are different keys (line 2, line 4)")
+
+    def test_a_value_that_is_null_gets_a_warning(self):
+        warning = "warning: a value that is null is stored as the text 'null' "
+        content = json_lines({"key": "a", "value": "null"}, {"key": "b", "value": None}, {"key": "c", "value": [None]})
+        for flags in (), ("--value-field", "value"):
+            self.assertEqual(self.load("a.jsonl", content, *flags), {"a": "null", "b": "null", "c": "[null]"})
+            self.assert_said(warning + "(line 2)")
+        self.kvctl("load", "-", "--dry-run", stdin=b'{"key": "h", "type": "hash", "fields": {"f": null, "g": null}}')
+        self.assert_said(warning + "(line 1)")
+
     def test_flags_choose_the_fields(self):
         line = '{"ID": 7, "name": "Ada", "ttl": "1ms"}'
         self.assertEqual(self.load("a.jsonl", line, "--key-field", "id", "--whole-line", "--key-prefix", "u:"),

@@ -27,6 +27,12 @@ class Dialects(FileCase):
                 self.assertEqual(self.load("sheet", text.getvalue().encode(encoding), *flags), PAIRS)
                 self.assert_said("TSV" if delimiter == "\t" else f"delimiter '{delimiter}'", "column 'Meaning'")
 
+    def test_ids_that_became_floating_point_numbers_get_a_warning(self):
+        keys = ["1.0", "-17,00", "1.23E+11", "1e+16", "10", "1.5", "12e4", "1.0.0", "v1.0", "1.", "-", "1e+x1"]
+        self.assertEqual(self.load("a.csv", "key;value\n" + "".join(f"{key};v\n" for key in keys)),
+                         dict.fromkeys(keys, "v"))
+        self.assert_said("1.0 and 1 are different keys (line 2, line 3, line 4 and 1 more)")
+
     def test_what_spreadsheets_add_is_left_out(self):
         for content in ("sep=|\nkey|value\na|1\nb|2", " Value ,KEY\n1,a\n2,b\n", "id,n,\na,1,\n,,\n  \nb,2,\n,,\n",
                         ",id,n\n,a,1\n,b,2\n"):

@@ -85,6 +85,7 @@ class EntryParser {
       return LoadEntry{std::move(entry_.key), {row_.text}};
     if (status.ok()) status = is_export ? take_exported_value() : take_values();
     if (!status.ok()) return status;
+    if (has_null_) remark("a value that is null is stored as the text 'null'");
     take_expiry();
     take_ttl();
     remark_on_size();
@@ -124,6 +125,8 @@ class EntryParser {
         options_.format == FileFormat::kEtcd ? decoded_field(key->json, "etcd's key") : field_bytes(*key);
     if (!bytes.ok()) return bytes.status();
     entry_.key = *std::move(bytes);
+    if (is_json_number(key->json) && key->json.find_first_of(".eE") != std::string_view::npos)
+      remark(kFloatKeyRemark);
     // `kvctl get --json` prints the key in both forms.
     JsonField* text = object_.find({"key"});
     if (text != nullptr && !text->used && json_content(text->json) == entry_.key) text->used = true;
@@ -150,11 +153,16 @@ class EntryParser {
     return {};
   }
 
+  Status take_value(const JsonField& value) {
+    has_null_ = value.json == "null";
+    return set_value(field_bytes(value));
+  }
+
   Status take_values() {
     if (!options_.value_field.empty()) {
       const JsonField* value = object_.use({options_.value_field});
       if (value == nullptr) return missing("the field " + display_key(options_.value_field), "");
-      return set_value(field_bytes(*value));
+      return take_value(*value);
     }
     const JsonField* value = object_.use({"value_b64", "siblings_b64", "value"});
     if (value == nullptr) return take_hash_or_set();
@@ -168,7 +176,7 @@ class EntryParser {
     const JsonField* siblings = object_.find({"siblings_b64"});
     if (siblings != nullptr && siblings->name == "siblings_b64")
       return invalid_argument("needs exactly one of value_b64 and siblings_b64");
-    return set_value(field_bytes(*value));
+    return take_value(*value);
   }
 
   Status take_hash_or_set() {
@@ -202,6 +210,7 @@ class EntryParser {
       Result<std::string> value =
           is_plain ? json_content(field.json) : decoded_field(field.json, "a value in fields_b64");
       if (!value.ok()) return value.status();
+      if (field.json == "null") has_null_ = true;
       sorted[*std::move(name)] = *std::move(value);
     }
     entry_.type = ValueType::kHash;
@@ -280,6 +289,7 @@ class EntryParser {
   const ReadOptions& options_;
   Remarks& remarks_;
   LoadEntry entry_;
+  bool has_null_ = false;
 };
 
 }  // namespace

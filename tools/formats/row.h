@@ -51,6 +51,10 @@ struct FileRow {
   void append(std::string_view bytes, size_t bytes_max);
 };
 
+// pandas and spreadsheets turn whole ids into such numbers.
+inline constexpr const char* kFloatKeyRemark =
+    "a key that is a floating-point number is stored as it is written, so 1.0 and 1 are different keys";
+
 // Collects what a reader has skipped or ignored. A remark that is made for many rows is told once.
 class Remarks {
  public:

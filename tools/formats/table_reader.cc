@@ -55,6 +55,20 @@ bool looks_like_totals(const std::vector<std::string>& cells) {
   return is_totals_label(cells.front()) && std::all_of(cells.begin() + 1, cells.end(), is_amount);
 }
 
+// A cell has no type, so only forms such as 17.0 and 1.23E+11 count. 1.5 may be a version, and 12e4 a hash.
+bool looks_like_float_id(std::string_view key) {
+  constexpr std::string_view kDigits = "0123456789";
+  if (key.starts_with('-')) key.remove_prefix(1);
+  const size_t end = key.find_first_not_of(kDigits);
+  if (end == 0 || end == std::string_view::npos || key.find_last_of(kDigits) != key.size() - 1) return false;
+  key.remove_prefix(end);
+  if (key.front() == '.' || key.front() == ',') {
+    if (key.find_first_not_of('0', 1) == std::string_view::npos) return true;
+    key.remove_prefix(std::min(key.find_first_not_of(kDigits, 1), key.size()));
+  }
+  return (key.starts_with("E+") || key.starts_with("e+")) && key.find_last_not_of(kDigits) == 1;
+}
+
 class TableReader final : public RowReader {
  public:
   TableReader(std::unique_ptr<ByteStream> in, TableStart start, TableColumns columns,
@@ -144,6 +158,7 @@ class TableReader final : public RowReader {
       return;
     }
     row.entry = *std::move(entry);
+    if (looks_like_float_id(row.entry->key)) remarks_.add(kFloatKeyRemark, row.lines);
     totals_ = is_totals ? std::optional(row.lines) : std::nullopt;
     if (may_hold_rows(row)) {
       remarks_.add(
