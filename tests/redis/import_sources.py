@@ -1,6 +1,9 @@
 """Sources for `kvctl load redis://…` on loopback: real servers, and one that answers from a script."""
 import contextlib
+import itertools
 import pathlib
+import select
+import socket
 import socketserver
 import subprocess
 import tempfile
@@ -43,7 +46,8 @@ def real_source(program: Any, *flags: Any) -> Iterator[Source]:
 @contextlib.contextmanager
 def scripted_source(script: dict[str, list[bytes]]) -> Iterator[str]:
     """Yields a URL. Each command gets its replies in turn, and the last one repeats. Any other ends the connection."""
-    left = {command: list(replies) for command, replies in {"PING": [b"+PONG"], "INFO": [b"+"], **script}.items()}
+    usual = {"PING": [b"+PONG"], "INFO": [b"+"], "CLIENT NO-TOUCH": [b"-ERR"]}
+    left = {command: list(replies) for command, replies in {**usual, **script}.items()}
 
     class Handler(socketserver.StreamRequestHandler):
         def handle(self) -> None:
@@ -54,9 +58,32 @@ def scripted_source(script: dict[str, list[bytes]]) -> Iterator[str]:
                     return
                 self.wfile.write((replies.pop(0) if len(replies) > 1 else replies[0]) + b"\r\n")
 
-    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler) as server:
+    with serving(Handler) as port:
+        yield f"redis://127.0.0.1:{port}"
+
+
+@contextlib.contextmanager
+def balancer(ports: list[int], greetings: list[bytes]) -> Iterator[int]:
+    """Yields a port that leads to each of `ports` in turn. `greetings` gets the first bytes of each client."""
+    turns = itertools.cycle(ports)
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self) -> None:
+            with socket.create_connection(("127.0.0.1", next(turns))) as server, contextlib.suppress(ConnectionError):
+                greetings.append(self.request.recv(65536, socket.MSG_PEEK))
+                other = {server: self.request, self.request: server}
+                while (ready := select.select(list(other), [], [], WAIT_S)[0]) and (data := ready[0].recv(65536)):
+                    other[ready[0]].sendall(data)
+
+    with serving(Handler) as port:
+        yield port
+
+
+@contextlib.contextmanager
+def serving(handler: type[socketserver.BaseRequestHandler]) -> Iterator[int]:
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         try:
-            yield f"redis://127.0.0.1:{server.server_address[1]}"
+            yield server.server_address[1]
         finally:
             server.shutdown()

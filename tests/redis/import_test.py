@@ -7,9 +7,9 @@ import time
 import unittest
 
 from connections import Connection, pairs
-from import_sources import real_source, scripted_source
-from processes import (DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, ROOT, WRONG_USE, Cluster, Node, free_ports, run,
-                       wait_joined, wait_until)
+from import_sources import balancer, real_source, scripted_source
+from processes import (BIN, DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, ROOT, WAIT_S, WRONG_USE, Cluster, Node,
+                       free_ports, run, wait_joined, wait_until)
 
 MANUAL = (ROOT / "docs/import-export.md").read_text().partition("## Moving from Redis")[2]
 READER_RULES = re.findall(r"rules `(.*?)`", MANUAL)[0].split()
@@ -154,11 +154,11 @@ class FromRedis(ImportCase):
         self.load(url, *EXACT, "--key-prefix", "p:")
         self.assertEqual(set(contents(self.target)), {b"p:a", b"p:b", b"other"})
 
-    def tls_files(self):
+    def tls_files(self, name="IP:127.0.0.1"):
         """Returns the flags for a server and those for kvctl."""
         pem, key = self.node.directory / "tls.pem", self.node.directory / "tls.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-subj", "/CN=source", "-addext", "subjectAltName=IP:127.0.0.1", "-out", pem, "-keyout", key],
+                        "-subj", f"/CN={name}", "-addext", f"subjectAltName={name}", "-out", pem, "-keyout", key],
                        check=True, capture_output=True)
         return (("--tls-ca-cert-file", pem, "--tls-cert-file", pem, "--tls-key-file", key),
                 ("--source-ca", pem, "--source-cert", pem, "--source-key", key))
@@ -182,8 +182,8 @@ class FromRedis(ImportCase):
         self.load(url, *tls, *EXACT, "--source-password-file", file, password="overridden")
         self.assertEqual(contents(self.target), {b"h": {b"f": b"1"}})
 
-    def test_all_masters_of_a_cluster_with_tls(self):
-        server_flags, tls = self.tls_files()
+    def tls_cluster(self, server_flags):
+        """Returns the masters, their TLS ports, and their keys."""
         ports = pairs(free_ports(6))
         masters = [self.source("--cluster-enabled", "yes", "--tls-cluster", "yes", "--tls-port", port,
                                "--cluster-port", bus, "--cluster-node-timeout", 60_000, *server_flags)
@@ -196,13 +196,69 @@ class FromRedis(ImportCase):
         expected = {b"%d" % number: b"v" for number in range(100)}
         for master in masters:
             master.pipeline(("SET", *pair) for pair in expected.items())
+        return masters, [port for port, _ in ports], expected
+
+    def test_all_masters_of_a_cluster_with_tls(self):
+        server_flags, tls = self.tls_files()
+        masters, ports, expected = self.tls_cluster(server_flags)
         self.target.pipeline(("SET", f"old{number}", 1) for number in range(20))
-        words = (f"rediss://reader@127.0.0.1:{ports[1][0]}", *tls, *EXACT)
+        words = (f"rediss://reader@127.0.0.1:{ports[1]}", *tls, *EXACT)
         masters[0].call("CLUSTER", "SETSLOT", 7, "MIGRATING", masters[2].call("CLUSTER", "MYID"))
         self.load(*words, password=PASSWORD, code=FAILED, says=["moving slots"])
         masters[0].call("CLUSTER", "SETSLOT", 7, "STABLE")
         self.load(*words, password=PASSWORD, says=["100 stored, 20 deleted"])
         self.assertEqual(contents(self.target), expected)
+
+    def test_a_cluster_behind_a_balancer_whose_name_is_all_that_the_certificates_have(self):
+        server_flags, tls = self.tls_files("DNS:localhost")
+        masters, ports, expected = self.tls_cluster(server_flags)
+        url = f"rediss://localhost:{self.enterContext(balancer(ports, []))}"
+        self.load(url, *tls, *EXACT, says=["100 stored"])
+        self.assertEqual(contents(self.target), expected)
+        trusted = masters[0].folder / "trusted.pem"
+        first = tls[1].read_text()
+        self.tls_files("DNS:other.invalid")
+        trusted.write_text(first + tls[1].read_text())
+        self.assertEqual(masters[2].call("CONFIG", "SET", "tls-ca-cert-file", str(trusted)), "OK")  # It reloads all.
+        for master in masters:
+            master.call("CONFIG", "SET", "tls-auth-clients", "no")
+        self.load(url, "--source-ca", trusted, code=FORBIDDEN, says=[f"{ports[2]}: its certificate is refused: IP"])
+
+    def test_a_master_is_read_at_its_announced_address_if_that_leads_to_it(self):
+        server_flags, tls = self.tls_files("DNS:localhost")
+        port, bus, stranger, closed = free_ports(4)
+        self.source("--tls-port", stranger, *server_flags)
+        source = self.source("--cluster-enabled", "yes", "--tls-cluster", "yes", "--tls-port", port,
+                             "--cluster-port", bus, "--cluster-announce-ip", "127.0.0.1", *server_flags)
+        source.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
+        wait_until(lambda: source.call("SET", "a", 1) == "OK", "the cluster")
+        greetings = []
+        for announced in closed, stranger, self.enterContext(balancer([port], greetings)):
+            source.call("CONFIG", "SET", "cluster-announce-tls-port", announced)
+            self.load(f"rediss://localhost:{port}", *tls, "--dry-run", says=["1 would be stored"])
+        self.assertEqual({b"localhost" in greeting for greeting in greetings}, {True})  # as SNI
+
+    def test_the_cas_of_another_distribution_are_found(self):
+        alone = ["unshare", "--map-root-user", "--mount"]
+        if subprocess.run([*alone, "mount", "-t", "tmpfs", "none", "/etc/ssl"], capture_output=True).returncode != 0:
+            self.skipTest("needs a mount namespace")
+        server_flags, tls = self.tls_files()
+        port = free_ports(1)[0]
+        self.source("--tls-port", port, *server_flags)
+        script = 'mount -t tmpfs none /etc/ssl && cp "$0" /etc/ssl/ca-bundle.pem && exec env -i "$@"'
+        for variables, code in ((), DONE), (("SSL_CERT_FILE=/dev/null",), FORBIDDEN):
+            answer = subprocess.run([*alone, "sh", "-c", script, tls[1], *variables, BIN / "kvctl", *LONG_TIMEOUT,
+                                     "load", f"rediss://127.0.0.1:{port}", *tls[2:], "--dry-run"],
+                                    capture_output=True, timeout=WAIT_S)
+            self.assertEqual(answer.returncode, code, answer.stderr)
+
+    def test_a_dry_run_says_which_commands_may_come_from_sentinel(self):
+        source = self.source()
+        source.call("ACL", "SETUSER", "reader", "on", "nopass", *READER_RULES)
+        for channel in "news", "__sentinel__:hello":
+            self.enterContext(Connection(source.port)).call("SUBSCRIBE", channel)
+            said = self.load(source.url.replace("//", "//reader@"), "--dry-run")
+            self.assertEqual("Sentinel watches the source" in said, channel != "news", said)
 
     def test_the_rate_is_limited(self):
         source = self.source()
@@ -229,6 +285,15 @@ class FromRedis(ImportCase):
 @unittest.skipUnless(VALKEY.exists(), "Valkey is missing: run tools/install-packages tests")
 class FromValkey(FromRedis):
     program = str(VALKEY)
+
+    def test_a_load_leaves_the_order_of_eviction_alone(self):
+        source = self.source()
+        source.pipeline([("SET", "a", 1), ("HSET", "h", "f", 1), ("SADD", "s", 1)])
+        for key in "ahs":
+            source.call("RESTORE", key, 0, source.call("DUMP", key), "REPLACE", "IDLETIME", 100_000)
+        self.load(source.url, *EXACT, says=["3 stored"])
+        for key in "ahs":
+            self.assertGreater(source.call("OBJECT", "IDLETIME", key), 90_000)
 
     def test_a_hash_with_expiring_fields_is_refused(self):
         source = self.source()

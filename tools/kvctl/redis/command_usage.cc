@@ -11,8 +11,9 @@ namespace ringkv::tools {
 namespace {
 
 // Replicas and earlier loads send these, so they say nothing about the application.
-constexpr std::array<std::string_view, 7> kNotOfApplication = {
-    "psync", "sync", "replconf", "cluster|nodes", "memory", "memory|usage", "hpttl"};
+constexpr std::array<std::string_view, 10> kNotOfApplication = {
+    "psync",        "sync",  "replconf",        "cluster|nodes", "memory",
+    "memory|usage", "hpttl", "client|no-touch", "pubsub",        "pubsub|channels"};
 
 // Returns nothing for a command that the port offers.
 std::string_view refusal_reason(std::string_view name) {
@@ -61,6 +62,12 @@ std::vector<std::string> CommandUsage::lines() const {
   if (!has_refused()) lines.front() += " none";
   for (const auto& [reason, calls] : refused_)
     lines.push_back("  " + calls_text(calls) + ": " + std::string(reason));
+  if (has_sentinel_) {
+    lines.emplace_back(
+        "  Sentinel watches the source, so your application may not need all of these. Sentinel itself "
+        "sends");
+    lines.emplace_back("  publish and subscribe, and in a failover slaveof, config rewrite and client kill.");
+  }
   lines.push_back("Commands that need a consistent bucket: " + calls_text(consistent_));
   lines.emplace_back("  Locks need one too, and so do transactions and scripts on several keys.");
   return lines;

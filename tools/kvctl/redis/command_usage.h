@@ -13,6 +13,7 @@ class CommandUsage {
  public:
   // Adds the reply of one server to INFO commandstats.
   void add(std::string_view statistics);
+  void note_sentinel() { has_sentinel_ = true; }
 
   bool has_refused() const { return !refused_.empty(); }
   std::vector<std::string> lines() const;
@@ -21,6 +22,7 @@ class CommandUsage {
   using Calls = std::map<std::string, uint64_t>;  // by command
 
   bool has_statistics_ = false;
+  bool has_sentinel_ = false;
   std::map<std::string_view, Calls> refused_;  // by reason
   Calls consistent_;
 };

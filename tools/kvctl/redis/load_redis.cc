@@ -132,6 +132,10 @@ class RedisLoad {
           connection->call({"INFO", "commandstats"}, RedisReply::Kind::kText);
       if (!statistics.ok()) return statistics.status();
       usage_.add(statistics->text);
+      const Result<std::vector<RedisReply>> channels =
+          connection->pipeline({{"PUBSUB", "CHANNELS", "__sentinel__:hello"}});
+      if (!channels.ok()) return channels.status();
+      if (!channels->front().items.empty()) usage_.note_sentinel();
     }
     return RedisScanner(*connection, clock_, [this](RedisKey key) { return take(std::move(key)); }).run();
   }

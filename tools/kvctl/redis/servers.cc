@@ -51,17 +51,19 @@ Result<RedisServer> with_cluster_nodes(RedisServer server, std::string_view node
       return unavailable("it is moving slots; wait until the resharding has ended");
     if (is_myself) {
       server.slots = line;
-      server.masters.push_back(server.address);
-      continue;
+      server.own_place = server.masters.size();
     }
     const std::string_view address = take_field(names, "@");
     const size_t colon = address.rfind(':');
     std::string_view host = field_after(names, ",");
     if (host.empty()) host = address.substr(0, colon);
     const int64_t port = whole_number(address.substr(colon + 1)).value_or(0);
-    if (host.empty() || port <= 0 || port > UINT16_MAX)
+    if (!host.empty() && port > 0 && port <= UINT16_MAX)
+      server.masters.push_back({std::string(host), static_cast<uint16_t>(port)});
+    else if (is_myself)  // A node learns its address only when it meets another.
+      server.masters.push_back(server.address);
+    else
       return unavailable("it names a master without an address");
-    server.masters.push_back({std::string(host), static_cast<uint16_t>(port)});
   }
   if (server.masters.empty()) return unavailable("its cluster has no master with slots");
   return server;
@@ -123,6 +125,10 @@ Result<std::vector<RedisServer>> find_servers(const RedisOptions& options) {
   std::vector<RedisServer> servers;
   for (const HostPort& address : first->masters) {
     Result<RedisServer> master = visit_server(address, options);
+    // The URL may lead to another node each time, so the announced address goes first. Through a tunnel or a
+    // mapped port, only the URL leads to this master.
+    if (first->own_place == servers.size() && (!master.ok() || master->run_id != first->run_id))
+      master = *first;
     if (!master.ok()) return master.status();
     servers.push_back(*std::move(master));
   }
@@ -137,8 +143,8 @@ Result<RedisConnection> connect_again(const RedisServer& server, const RedisOpti
   if (!now.ok()) return now.status();
   if (now->run_id == server.run_id && now->role == server.role && now->slots == server.slots)
     return connection;
-  return at_source(server.address,
-                   unavailable("it has restarted, failed over or moved slots during the load"));
+  return at_source(server.address, unavailable("it has restarted, failed over or moved slots during the "
+                                               "load, or its address leads to several servers"));
 }
 
 }  // namespace ringkv::tools

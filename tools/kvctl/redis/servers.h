@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,8 +17,9 @@ struct RedisServer {
   uint64_t keys = 0;
   std::vector<std::string> other_databases = {};  // those that have keys
   // These are empty outside a cluster.
-  std::string slots = {};  // its own, such as "0-99 105"
-  std::vector<HostPort> masters = {};
+  std::string slots = {};                // its own, such as "0-99 105"
+  std::vector<HostPort> masters = {};    // as the cluster announces them
+  std::optional<size_t> own_place = {};  // in `masters`
 };
 
 // Fails if a scan of this server could miss keys.

@@ -1,14 +1,18 @@
 #include "tools/kvctl/redis/stream.h"
 
+#include <arpa/inet.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <thread>
 
@@ -57,8 +61,41 @@ Result<FileDescriptor> connect_socket(const HostPort& address, std::chrono::mill
   return unavailable(last_stream_error());
 }
 
+// A static OpenSSL knows only the paths of the distribution that built it.
+int trust_machine_cas(SSL_CTX* context) {
+  if (std::getenv("SSL_CERT_FILE") == nullptr && std::getenv("SSL_CERT_DIR") == nullptr &&
+      ::access(X509_get_default_cert_file(), R_OK) != 0) {
+    for (const char* bundle : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+                               "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem",
+                               "/etc/ssl/cert.pem"}) {
+      if (SSL_CTX_load_verify_file(context, bundle) == 1) break;
+    }
+    ERR_clear_error();
+  }
+  return SSL_CTX_set_default_verify_paths(context);
+}
+
+// A cluster announces IP addresses by default, while its certificates may have only the name of the URL.
+// The application data of the connection is that name.
+int accept_url_host(int is_valid, X509_STORE_CTX* store) {
+  const int error = X509_STORE_CTX_get_error(store);
+  if (error != X509_V_ERR_IP_ADDRESS_MISMATCH && error != X509_V_ERR_HOSTNAME_MISMATCH) return is_valid;
+  const auto* tls =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const auto* name = static_cast<const char*>(SSL_get_ex_data(tls, 0));
+  if (name == nullptr || X509_check_host(X509_STORE_CTX_get0_cert(store), name, 0, 0, nullptr) != 1) return 0;
+  X509_STORE_CTX_set_error(store, X509_V_OK);
+  return 1;
+}
+
+bool is_named_host(const std::string& host) {
+  in6_addr unused{};
+  return ::inet_pton(AF_INET, host.c_str(), &unused) != 1 &&
+         ::inet_pton(AF_INET6, host.c_str(), &unused) != 1;
+}
+
 Status load_certificates(SSL_CTX* context, const RedisOptions& options) {
-  const int trusted = options.ca_file.empty() ? SSL_CTX_set_default_verify_paths(context)
+  const int trusted = options.ca_file.empty() ? trust_machine_cas(context)
                                               : SSL_CTX_load_verify_file(context, options.ca_file.c_str());
   if (trusted != 1) return invalid_argument("--source-ca: " + last_stream_error());
   if (options.certificate_file.empty()) return {};
@@ -81,13 +118,18 @@ class SocketStream : public RedisStream {
                                                                SSL_CTX_free);
     if (!context) return unavailable(last_stream_error());
     SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
-    SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
+    SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, accept_url_host);
     if (Status status = load_certificates(context.get(), options); !status.ok()) return status;
     BIO* filter = BIO_new_ssl(context.get(), /*client=*/1);
     if (filter == nullptr) return unavailable(last_stream_error());
     chain_.reset(BIO_push(filter, chain_.release()));
     SSL* tls = nullptr;
     BIO_ctrl(filter, BIO_C_GET_SSL, 0, &tls);
+    url_host_ = options.url.address.host;
+    if (is_named_host(url_host_)) {
+      SSL_set_ex_data(tls, 0, url_host_.data());
+      SSL_ctrl(tls, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, url_host_.data());
+    }
     if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host.c_str()) != 1) {
       if (SSL_set1_host(tls, host.c_str()) != 1) return unavailable(last_stream_error());
       SSL_ctrl(tls, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data());
@@ -123,6 +165,7 @@ class SocketStream : public RedisStream {
  private:
   const FileDescriptor socket_;
   const uint64_t bytes_per_second_;
+  std::string url_host_;
   std::unique_ptr<BIO, void (*)(BIO*)> chain_;
   std::array<char, 65536> buffer_{};
   std::chrono::steady_clock::time_point next_read_at_;
