@@ -1,17 +1,16 @@
 #include <poll.h>
-#include <spdlog/logger.h>
 #include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/basic_file_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdio>
 #include <mutex>
 #include <utility>
 
 #include "base/environment/forks.h"
 #include "base/text.h"
 #include "ringkv/log.h"
+#include "runtime/log_writer.h"
 #include "util/local_path.h"
 
 namespace ringkv {
@@ -38,33 +37,24 @@ spdlog::level::level_enum level_of(LogSeverity severity) {
   return spdlog::level::info;
 }
 
-// spdlog throws when it can't open a file; that ends here.
-Result<spdlog::sink_ptr> sink_of(const std::string& file) {
-  if (file.empty()) return spdlog::sink_ptr(std::make_shared<spdlog::sinks::stderr_sink_st>());
-  try {
-    return spdlog::sink_ptr(std::make_shared<spdlog::sinks::basic_file_sink_st>(file));
-  } catch (const spdlog::spdlog_ex& error) {
-    return invalid_argument(cat("log file ", file, ": ", error.what()));
-  }
-}
-
-std::unique_ptr<spdlog::formatter> utc_formatter() {
-  return std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %l %n %v",
-                                                     spdlog::pattern_time_type::utc);
+std::string formatted_log_line(const std::string& node, spdlog::level::level_enum level,
+                               std::string_view text) {
+  spdlog::memory_buf_t line;
+  spdlog::pattern_formatter("%Y-%m-%dT%H:%M:%S.%eZ %l %n %v", spdlog::pattern_time_type::utc)
+      .format(spdlog::details::log_msg(node, level, text), line);
+  return {line.data(), line.size()};
 }
 
 }  // namespace
 
 struct LogFile::Impl {
-  Impl(LogTarget to, spdlog::sink_ptr sink) : target(std::move(to)), logger(target.node) {
-    use(std::move(sink));
-  }
+  explicit Impl(LogTarget to) : target(std::move(to)) {}
 
-  void use(spdlog::sink_ptr sink) {
-    logger.sinks() = {std::move(sink)};
-    logger.set_formatter(utc_formatter());
-    logger.set_level(spdlog::level::debug);
-    logger.flush_on(spdlog::level::debug);
+  void emit(spdlog::level::level_enum level, std::string_view text) const {
+    std::string line = formatted_log_line(target.node, level, text);
+    if (file) return file->append(std::move(line));
+    std::fwrite(line.data(), 1, line.size(), stderr);
+    std::fflush(stderr);
   }
 
   // Lines come from the node's loop, which would stand still with a pipe that nobody reads.
@@ -75,9 +65,9 @@ struct LogFile::Impl {
 
   void say(spdlog::level::level_enum level, std::string_view line) {
     if (dropped > 0 && has_room())
-      logger.warn("log: {} lines were dropped, because nothing was reading standard error",
-                  std::exchange(dropped, 0));
-    if (dropped == 0 && has_room()) return logger.log(level, "{}", line);
+      emit(spdlog::level::warn, cat("log: ", std::exchange(dropped, 0),
+                                    " lines were dropped, because nothing was reading standard error"));
+    if (dropped == 0 && has_room()) return emit(level, line);
     ++dropped;
   }
 
@@ -89,8 +79,8 @@ struct LogFile::Impl {
   }
 
   const LogTarget target;
-  ForkSafeMutex mutex;  // guards all below
-  spdlog::logger logger;
+  ForkSafeMutex mutex;              // guards all below
+  std::unique_ptr<LogWriter> file;  // null for standard error
   std::string last_line;
   spdlog::level::level_enum last_level = spdlog::level::info;
   uint64_t repeats = 0;
@@ -107,9 +97,15 @@ LogFile::~LogFile() {
 
 Result<std::unique_ptr<LogFile>> LogFile::open(const LogTarget& target) {
   if (Status status = check_local_path(target.file); !status.ok()) return status;
-  Result<spdlog::sink_ptr> sink = sink_of(target.file);
-  if (!sink.ok()) return sink.status();
-  return std::unique_ptr<LogFile>(new LogFile(std::make_unique<Impl>(target, *std::move(sink))));
+  std::unique_ptr<LogFile> log(new LogFile(std::make_unique<Impl>(target)));
+  if (target.file.empty()) return log;
+  Result<std::unique_ptr<LogWriter>> file =
+      LogWriter::open(target.file, [node = target.node](LogSeverity severity, std::string_view text) {
+        return formatted_log_line(node, level_of(severity), text);
+      });
+  if (!file.ok()) return file.status();
+  log->impl_->file = *std::move(file);
+  return log;
 }
 
 void LogFile::write(LogSeverity severity, std::string_view room, std::string_view message) {
@@ -130,12 +126,7 @@ void LogFile::write(LogSeverity severity, std::string_view room, std::string_vie
 void LogFile::reopen() {
   const std::lock_guard lock(impl_->mutex);
   impl_->mention_repeats();
-  Result<spdlog::sink_ptr> sink = sink_of(impl_->target.file);
-  if (!sink.ok()) {
-    impl_->logger.error("log: {}", sink.status().message());
-    return;
-  }
-  impl_->use(*std::move(sink));
+  if (impl_->file) impl_->file->reopen();
 }
 
 }  // namespace ringkv

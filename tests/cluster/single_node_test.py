@@ -485,6 +485,16 @@ class Life(unittest.TestCase):
             finally:
                 node.__exit__()
 
+    def test_a_node_whose_log_file_hangs_serves_and_stops(self):
+        log = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "log"
+        os.mkfifo(log)
+        with open(os.open(log, os.O_RDWR | os.O_NONBLOCK), "wb", buffering=0) as pipe:
+            pipe.write(bytes(4 << 20))  # This fills the pipe.
+            with Node("--log-file", str(log), "--log", "debug") as node:
+                node.process.send_signal(signal.SIGHUP)
+                self.assertEqual(node.kvctl("put", "k", "v").returncode, 0)
+                self.assertEqual(node.end(), 0)
+
     def test_sighup_goes_on_in_a_new_log_file(self):
         with tempfile.TemporaryDirectory() as directory:
             log = pathlib.Path(directory) / "log"

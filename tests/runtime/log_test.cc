@@ -2,12 +2,16 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <regex>
+#include <thread>
+
+#include "util/file_io.h"
 
 namespace ringkv {
 namespace {
@@ -31,6 +35,12 @@ class LogFileTest : public testing::Test {
     return lines;
   }
 
+  // Writes to a named pipe hang while nobody reads it.
+  FileDescriptor make_pipe() const {
+    EXPECT_EQ(::mkfifo(path("pipe").c_str(), 0600), 0);
+    return FileDescriptor::open(path("pipe"), O_RDONLY | O_NONBLOCK);
+  }
+
  private:
   fs::path directory_;
 };
@@ -40,6 +50,7 @@ TEST_F(LogFileTest, ALineHasTimeSeverityNodeRoomAndMessage) {
   ASSERT_TRUE(log.ok()) << log.status().to_string();
 
   (*log)->write(LogSeverity::kWarning, "storage", "disk {nearly} full");
+  log->reset();
 
   const auto lines = lines_of(path("a.log"));
   ASSERT_EQ(lines.size(), 1U);
@@ -55,6 +66,7 @@ TEST_F(LogFileTest, ARepeatedLineIsCountedNotRepeated) {
 
   for (int i = 0; i < 1000; ++i) (*log)->write(LogSeverity::kInfo, "node", "again");
   (*log)->write(LogSeverity::kInfo, "node", "something else");
+  log->reset();
 
   const auto lines = lines_of(path("a.log"));
   ASSERT_EQ(lines.size(), 3U);
@@ -66,6 +78,7 @@ TEST_F(LogFileTest, ASingleRepeatIsCalledOnce) {
   ASSERT_TRUE(log.ok());
 
   for (const char* line : {"again", "again", "other"}) (*log)->write(LogSeverity::kInfo, "node", line);
+  log->reset();
 
   const auto lines = lines_of(path("a.log"));
   ASSERT_EQ(lines.size(), 3U);
@@ -86,10 +99,12 @@ TEST_F(LogFileTest, ReopenGoesOnInANewFileAfterARename) {
   auto log = LogFile::open({.file = path("a.log"), .node = "n1"});
   ASSERT_TRUE(log.ok());
   (*log)->write(LogSeverity::kInfo, "node", "first");
+  while (lines_of(path("a.log")).empty()) std::this_thread::yield();
 
   fs::rename(path("a.log"), path("a.log.1"));
   (*log)->reopen();
   (*log)->write(LogSeverity::kInfo, "node", "second");
+  log->reset();
 
   EXPECT_EQ(lines_of(path("a.log.1")).size(), 1U);
   EXPECT_EQ(lines_of(path("a.log")).size(), 1U);
@@ -102,6 +117,47 @@ TEST_F(LogFileTest, AFileThatCannotBeOpenedIsRefusedByName) {
 
   EXPECT_EQ(log.status().code(), StatusCode::kInvalidArgument);
   EXPECT_NE(log.status().message().find("plain/a.log"), std::string::npos);
+}
+
+TEST_F(LogFileTest, AFailedReopenKeepsTheOldFileAndSaysSo) {
+  std::unique_ptr<LogFile> log = *LogFile::open({.file = path("new/folder/a.log")});
+  fs::rename(path("new/folder/a.log"), path("old"));
+  fs::create_directory(path("new/folder/a.log"));
+
+  log->reopen();
+  log->write(LogSeverity::kInfo, "node", "later");
+  log.reset();
+
+  const auto lines = lines_of(path("old"));
+  ASSERT_EQ(lines.size(), 2U);
+  EXPECT_TRUE(lines[0].ends_with("a.log: Is a directory")) << lines[0];
+}
+
+TEST_F(LogFileTest, AFileThatHangsBlocksNoCallAndGetsTheNewestLinesLater) {
+  const FileDescriptor unread = make_pipe();
+  std::unique_ptr<LogFile> log = *LogFile::open({.file = path("pipe")});
+  std::ifstream in(path("pipe"));
+
+  constexpr int kLines = 400;
+  for (int i = 0; i < kLines; ++i)
+    log->write(LogSeverity::kInfo, std::string(10'000, 'x'), std::to_string(i));
+  log->reopen();
+  log.reset();
+
+  int next = 0;
+  int dropped = 0;
+  for (std::string line; std::getline(in, line);) {
+    const int number = std::stoi(line.substr(line.rfind(':') + 1));
+    if (line.find("lines were dropped") == std::string::npos) {
+      EXPECT_EQ(number, next++);
+    } else {
+      next += number;
+      dropped += number;
+    }
+  }
+  EXPECT_EQ(next, kLines);
+  EXPECT_GT(dropped, 0);
+  EXPECT_LT(dropped, kLines - 100);
 }
 
 TEST(LogOnStandardError, APipeThatNobodyReadsHoldsNobodyUp) {
