@@ -81,6 +81,7 @@ void CopyRun::copy_slices() {
     }
     shares_done_[index] = 1;
     manifest_.slices.emplace(index, *std::move(slice));
+    written_partitions_.insert(copy.written_partitions().begin(), copy.written_partitions().end());
     const std::string degraded = pages_.degraded();
     manifest_.degraded = manifest_.degraded || !degraded.empty();
     add_warning(degraded, manifest_);

@@ -63,6 +63,7 @@ std::vector<std::string> recorded_digests(const Chain& chain) {
       digests.assign(manifest.partition_digests.size(), "");
     for (size_t i = 0; i < digests.size(); ++i)
       digests[i] = manifest.partition_digests[i].value_or(digests[i]);
+    if (!manifest.digests_confirmed) digests.clear();
   }
   return digests;
 }
@@ -133,6 +134,7 @@ Status finish_backup(Store& store, Directory& directory, const Chain& parent, st
     if (recorded.size() != before.size() || recorded[i] != before[i])
       manifest.partition_digests[i] = before[i];
   }
+  manifest.digests_confirmed = true;
   manifest.ended_at_ms = std::max(clock.now_ms(), manifest.started_at_ms);
   manifest.bytes = encode_manifest(manifest).size();
   if (Status status = directory.finish(manifest); !status.ok()) return status;
@@ -157,7 +159,11 @@ Result<BackupReport> write_backup(Store& store, Directory& directory, ParentChoi
 
   const CopyPlan plan = plan_copy(directory, *manifest, std::move(parent.chain), *survey);
   PageReader pages(store, options);
-  Status status = CopyRun(pages, plan, *manifest).run(directory, options.on_progress);
+  CopyRun copy(pages, plan, *manifest);
+  Status status = copy.run(directory, options.on_progress);
+  // A key that is created, copied, deleted and purged between the two surveys changes neither digest. Only a
+  // key that the parent has too is known to have existed at the first survey.
+  for (const uint32_t partition : copy.written_partitions()) digests[partition].clear();
   if (status.ok())
     status = finish_backup(store, directory, plan.parent, std::move(digests), options, clock, *manifest);
   if (status.ok()) return BackupReport{info_of(*manifest), resumed, pages.keys_read(), pages.bytes_read()};

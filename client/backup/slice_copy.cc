@@ -136,6 +136,8 @@ Status SliceCopy::write(const StreamedKey& found) {
     warning_ = cat("a key of the bucket ", display_key(found.head.position.bucket),
                    " is in the backup, but a restore will refuse it: ", status.message());
   }
+  written_partitions_.insert(
+      partition_of(found.head.position.token, static_cast<uint32_t>(plan_.is_unchanged.size())));
   return writer_.write(found.head, found.whole);
 }
 

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,8 @@ class SliceCopy {
   Result<Slice> run();
   // Names the first key that is too large to be restored. It is empty if there is none.
   const std::string& warning() const { return warning_; }
+  // The partitions of the keys that were new or changed.
+  const std::set<uint32_t>& written_partitions() const { return written_partitions_; }
 
  private:
   enum class Passed : uint8_t { kUnchanged, kGone };
@@ -62,6 +65,7 @@ class SliceCopy {
   const LineHead* in_chain_ = nullptr;  // the chain's first key that has not been passed
   SliceWriter writer_;
   std::string warning_;
+  std::set<uint32_t> written_partitions_;
 
   uint64_t keys_seen_ = 0;
   uint64_t keys_changed_ = 0;

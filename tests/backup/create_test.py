@@ -1,5 +1,6 @@
 """kvctl backup create against real nodes."""
 import fcntl
+import hashlib
 import json
 import os
 import pty
@@ -106,14 +107,20 @@ class Contents(OneNode):
 
 
 class Increments(OneNode):
+    def purge(self) -> None:
+        wait_until(lambda: ctl(self.node, "purge") and self.node.json("stats")["transient.records"] == 0, "the purge")
+
     def test_cost_follows_the_changes(self):
         chance = random.Random(1)
         pairs = {f"key:{i}": chance.randbytes(500).hex() for i in range(6000)}
         fill(self.node, pairs)
         full = self.create()
+        confirming = self.create()
+        self.assertEqual((confirming["parent"], confirming["keys_read"]), (full["id"], 6000))
+        self.assertLess(confirming["bytes_read"], 0.1 * full["bytes_read"])
 
         unchanged = self.create()
-        self.assertEqual((unchanged["parent"], unchanged["keys_read"]), (full["id"], 0))
+        self.assertEqual((unchanged["parent"], unchanged["keys_read"]), (confirming["id"], 0))
         self.assertEqual(unchanged["content_digest"], full["content_digest"])
         self.assertEqual(sorted(os.listdir(self.backups / unchanged["id"])), ["manifest.json", "manifest.sha256"])
 
@@ -127,8 +134,45 @@ class Increments(OneNode):
         self.assertLess(changed["bytes_read"], 0.1 * full["bytes_read"])
         self.check(changed, as_state({key: value for key, value in {**pairs, **changes}.items()
                                       if key not in chosen[40:]}))
+        self.assertLess(self.create()["keys_read"], changed["keys_read"])
         self.assertEqual(self.create()["keys_read"], 0)
         self.assertEqual(self.create("--full")["content_digest"], changed["content_digest"])
+
+    def test_a_key_that_lived_only_during_a_backup_is_not_in_the_next_one(self) -> None:
+        def pause_at(pattern: str) -> None:
+            wait_until(lambda: list(self.backups.glob(pattern)), pattern)
+            process.send_signal(signal.SIGSTOP)
+
+        kept, brief = numbered(2000), {f"brief:{i}": "x" for i in range(100)}
+        fill(self.node, kept)
+        process = self.start(self.node, "backup", "create", self.backups, "--rate", "60KB")
+        pause_at("*/00.jsonl.gz")
+        fill(self.node, brief)
+        process.send_signal(signal.SIGCONT)
+        pause_at("*/20.jsonl.gz")
+        delete(self.node, brief)
+        self.purge()
+        process.send_signal(signal.SIGCONT)
+        self.assertEqual(process.wait(5 * WAIT_S), DONE)
+
+        self.check(self.create(), as_state(kept))
+
+    def test_the_digests_of_an_earlier_release_are_not_trusted(self) -> None:
+        empty = manifest_of(self.backups / self.create()["id"])
+        fill(self.node, {"brief": "x"})
+        folder = self.backups / self.create("--full")["id"]
+        manifest = {**manifest_of(folder), "partition_digests": empty["partition_digests"]}
+        manifest.pop("digests_confirmed", None)
+        text = json.dumps(manifest).encode()
+        (folder / "manifest.json").write_bytes(text)
+        (folder / "manifest.sha256").write_text(f"{hashlib.sha256(text).hexdigest()}  manifest.json\n")
+        delete(self.node, ["brief"])
+        self.purge()
+
+        report = self.create()
+
+        self.assertEqual(report["parent"], folder.name)
+        self.check(report, {})
 
     def test_random_changes_add_up_with_few_and_many_partitions(self):
         for partitions in (8, 1024):
@@ -372,7 +416,7 @@ class Degraded(BackupCase):
         fill(node, numbered(500))
         processes.wait_converged(node)
         first = create(node, self.backups, "--strict")
-        self.assertEqual(create(node, self.backups, "--strict")["keys_read"], 0)
+        self.assertEqual([create(node, self.backups, "--strict")["keys_read"] for _ in range(2)], [500, 0])
 
         # The node that kvctl was given dies during the backup.
         process = self.start(cluster["n3"], "--json", "backup", "create", self.backups, "--full", "--rate", "10KB")

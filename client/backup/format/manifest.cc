@@ -190,6 +190,8 @@ Manifest manifest_from(const ParsedJson& json) {
   const size_t partitions = manifest.partition_digests.size();
   require(partitions == 0 || (std::has_single_bit(partitions) && partitions <= kPartitionsMax),
           "partition_digests");
+  manifest.digests_confirmed = json.contains("digests_confirmed") &&
+                               field_of(json, "digests_confirmed", ParsedJson::value_t::boolean).get<bool>();
   return manifest;
 }
 
@@ -224,6 +226,7 @@ std::string encode_manifest(const Manifest& manifest) {
   for (const SurveyedBucket& bucket : manifest.buckets) json["buckets"].push_back(bucket_document(bucket));
   json["slices"] = Json::array();
   for (const auto& [index, slice] : manifest.slices) json["slices"].push_back(slice_document(index, slice));
+  if (manifest.digests_confirmed) json["digests_confirmed"] = true;
   Json& digests = json["partition_digests"] = Json::array();
   for (const std::optional<std::string>& digest : manifest.partition_digests)
     digests.push_back(digest ? Json(base64(*digest)) : Json(0));

@@ -67,8 +67,10 @@ struct Manifest {
   std::vector<std::string> warnings = {};
   std::vector<SurveyedBucket> buckets = {};
   std::map<uint32_t, Slice> slices = {};  // A finished backup has all 64.
-  // One for each partition of the cluster. Empty: the owners didn't agree. Nothing: as in the parent.
+  // One for each partition of the cluster. Empty: none was recorded. Nothing: as in the parent.
   std::vector<std::optional<std::string>> partition_digests = {};
+  // Releases up to 0.4.0 don't set this. Their backups can hold keys that the digests don't cover.
+  bool digests_confirmed = false;
 
   // These describe the manifest's own file, and aren't stored in it.
   std::string sha256 = {};
