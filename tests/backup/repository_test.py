@@ -92,6 +92,66 @@ class Local(RepositoryCase):
             self.assertEqual(self.values(new), {**numbered(200), "late": "value"})
         self.assertEqual(files(), before)
 
+    def upload_a_pack(self) -> pathlib.Path:
+        """Returns the repository's file that holds the values."""
+        self.fill(self.node, {"large": random.randbytes(100_000).hex()})
+        self.assertEqual(self.upload()["warnings"], [])
+        return max(self.repository.glob("data/*/*"), key=lambda file: file.stat().st_size)
+
+    def read_after(self, pack: pathlib.Path, checks: int) -> None:
+        """Sets the rotation so that this many checks pass before one reads the pack."""
+        mark, = self.backups.glob("RESTIC-CHECK-*")
+        mark.write_text(str((int(pack.name[:2], 16) - checks) % 30 + 1))
+
+    def check_repair(self) -> None:
+        self.assertIn("had lost data", self.upload()["warnings"][0])
+        shutil.rmtree(self.scratch / "cache")
+        with Node("--partitions", "64") as new:
+            self.download(new, "download")
+            self.assertEqual(self.values(new), self.values(self.node))
+
+    def test_a_file_that_the_repository_has_lost_is_uploaded_again(self) -> None:
+        pack = self.upload_a_pack()
+        self.read_after(pack, 15)
+        pack.unlink()
+        self.check_repair()
+        self.assertEqual(len(os.listdir(self.repository / "snapshots")), 2)
+
+    @unittest.skipUnless(LONG, "for --long")
+    def test_changed_bytes_are_found_in_their_turn_and_fail_each_upload_until_the_remedy(self) -> None:
+        pack = self.upload_a_pack()
+        pack.chmod(0o600)
+        pack.write_bytes(bytes(100) + pack.read_bytes()[100:])
+        self.read_after(pack, 1)
+        self.upload()
+        for _ in range(2):
+            self.assertRegex(self.failed_upload(FAILED), f"is damaged.*{pack.name}.*\n.*move that file")
+        pack.unlink()
+        self.read_after(pack, 15)  # restic 0.14 would try to read the missing file for a minute.
+        self.check_repair()
+
+    def test_a_download_passes_over_errors_only_if_all_are_about_metadata(self) -> None:
+        self.upload()
+        label = "ignoring error for /FORMAT: xattr.LRemove /d/FORMAT security.selinux: permission denied"
+        for other, code in (("Lchown: lchown /d/LOCK: operation not permitted", DONE), ("no space left", FAILED)):
+            said = f"{label}\nignoring error for /LOCK: {other}\nFatal: There were 2 errors"
+            self.before_restic("restore", f'PATH="{self.PATH}" restic "$@"; echo "{said}" >&2; exit 1')
+            self.download(self.node, "download", code=code)
+
+    def test_a_repository_is_created_only_if_the_storage_says_that_it_has_none(self) -> None:
+        fatal, created = "Fatal: unable to open config file:", "restic init has failed"
+        (self.scratch / "file").touch()
+        self.repository = self.scratch / "file/repository"  # Here the real `restic init` fails at once.
+        for said, then, expected in (
+                (f"{fatal} conn.Object: Object Not Found", "exit 1", created),
+                (f"{fatal} service.Objects.Get: storage: object doesn't exist", "exit 1", created),
+                (f"{fatal} blob.GetProperties: ErrorCode=404 The specified blob does not exist.", "exit 1", created),
+                ("Stat(<config/>) returned error, retrying after 1s: Stat: The specified bucket does not exist",
+                 "exec sleep 900", created),
+                (f"{fatal} Stat: Access Denied.", "exit 1", "create it with `restic init`")):
+            self.before_restic("cat", f'echo "{said}" >&2; {then}')
+            self.assertIn(expected, self.failed_upload(FAILED))
+
     def test_wrong_use_is_refused_before_anything_is_made(self):
         for variable, message in (("PATH", "restic is not on the PATH"), ("RESTIC_PASSWORD_FILE", "needs a password")):
             with unittest.mock.patch.dict(self.variables, {variable: ""}):
@@ -202,6 +262,7 @@ class S3(RepositoryCase):
         self.upload("--keep", "1")
         self.fill(self.node, {"late": "value"})
         self.link.bytes_left = 1_000_000  # An increment uploads only its own files.
+        self.before_restic("check", "set -- check --no-lock")  # The link would count the data that a check reads.
         last = self.upload()
         self.link.heal()
         self.assertEqual(self.snapshots()[1:], [last["snapshot"]])

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include <cstring>
 #include <filesystem>
 #include <functional>
+#include <sstream>
 #include <thread>
 
 #include "ringkv/text.h"
@@ -72,6 +74,33 @@ std::string quotable(std::string text, const Variables& variables) {
   return std::string(without_blanks(text));
 }
 
+// Before 0.17, each storage has its own words for this. Trying `restic init` after any other failure would be
+// unsafe: an old restic takes every error of S3 for a missing config file, and could replace that file.
+bool says_repository_is_absent(std::string_view errors) {
+  return mentions(errors, {"unable to open config file", "unable to open repo", "Stat(<config/"}) &&
+         mentions(errors, {"repository does not exist", "config: no such file", "file does not exist",
+                           "<config/> does not exist",                                             // REST
+                           "specified key does not exist", "specified bucket does not exist",      // S3
+                           "Object Not Found",                                                     // Swift
+                           "storage: object doesn't exist",                                        // Google
+                           "specified blob does not exist", "specified container does not exist",  // Azure
+                           "b2_download_file_by_name: 404", "bucket not found"});                  // B2
+}
+
+// Whether `restic restore` has written all data, and failed only to set owners, modes, times or attributes.
+// Verifying the download couldn't decide that, because it can't notice a backup that is wholly absent.
+bool has_only_metadata_errors(const std::string& errors) {
+  size_t count = 0;
+  std::istringstream lines(errors);
+  for (std::string line; std::getline(lines, line);) {
+    if (mentions(line, {"ignoring error for "}) &&
+        mentions(line,
+                 {": xattr.", ": lchown ", ": chmod ", ": UtimesNano: ", ": failed to restore timestamp"}))
+      ++count;
+  }
+  return mentions(errors, {"Fatal: There were " + std::to_string(count) + " errors"});
+}
+
 // Before 0.17, restic has one exit code for all of these causes.
 Status restic_failure(const std::string& command, const std::string& errors, const Variables& variables) {
   if (mentions(errors, {"wrong password or no key found"}))
@@ -83,11 +112,9 @@ Status restic_failure(const std::string& command, const std::string& errors, con
   const std::string message = "restic " + command + " has failed: " + quotable(errors, variables);
   if (mentions(errors, {"repository is already locked"}))
     return {StatusCode::kOverloaded, message + "; the lock of a killed restic expires after 30 minutes"};
-  const bool is_absent = mentions(errors, {"unable to open config file"}) &&
-                         mentions(errors, {"repository does not exist", "config: no such file",
-                                           "specified key does not exist", "specified bucket does not exist",
-                                           "file does not exist", "<config/> does not exist"});
-  return {is_absent ? StatusCode::kNotFound : StatusCode::kUnavailable, message};
+  if (mentions(errors, {"repository contains errors", "LoadIndex returned errors"}))
+    return corruption(message);
+  return {says_repository_is_absent(errors) ? StatusCode::kNotFound : StatusCode::kUnavailable, message};
 }
 
 std::vector<char*> for_exec(std::vector<std::string>& strings) {
@@ -101,7 +128,8 @@ class CapturedStream {
  public:
   int descriptor() const { return file_.number(); }
   std::string text() const {
-    std::string text(std::max<off_t>(::lseek(descriptor(), 0, SEEK_END), 0), '\0');
+    struct stat file = {};  // Seeking would move the offset at which restic writes.
+    std::string text(::fstat(descriptor(), &file) == 0 ? file.st_size : 0, '\0');
     text.resize(std::max<ssize_t>(::pread(descriptor(), text.data(), text.size(), 0), 0));
     return text;
   }
@@ -150,9 +178,12 @@ Result<std::string> run_restic(const Restic& restic, std::vector<std::string> wo
   int status = -1;
   bool is_patient = true;
   for (auto deadline = now() + restic.timeout; ::waitpid(child, &status, WNOHANG) == 0;) {
-    if (!is_patient) {
+    // From 0.18 on, restic asks for a missing bucket again and again for 15 minutes.
+    const bool is_absent = command == "cat" && says_repository_is_absent(errors.text());
+    if (is_absent || !is_patient) {
       ::kill(child, SIGKILL);
       ::waitpid(child, nullptr, 0);
+      if (is_absent) return restic_failure(command, errors.text(), variables);
       const std::string said = quotable(errors.text(), variables);
       return unavailable("the storage hasn't answered restic " + command + " within " +
                          duration_text(restic.timeout) + " (--repository-timeout)" +
@@ -163,7 +194,7 @@ Result<std::string> run_restic(const Restic& restic, std::vector<std::string> wo
     is_patient = may_continue();
     deadline = now() + restic.timeout;
   }
-  if (status == 0) return output.text();
+  if (status == 0 || (command == "restore" && has_only_metadata_errors(errors.text()))) return output.text();
   const std::string end = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                               : "exit code " + std::to_string(WEXITSTATUS(status));
   return restic_failure(command, errors.text() + '(' + end + ')', variables);

@@ -16,6 +16,7 @@ namespace ringkv::tools {
 //   INVALID_ARGUMENT   restic is missing, or the password or the location is wrong.
 //   NOT_FOUND          The storage has answered that it has no repository there.
 //   OVERLOADED         Another restic holds a lock.
+//   CORRUPTION         `restic check` has found damage.
 //   UNAVAILABLE        Anything else.
 struct Restic {
   // Opens the repository within the timeout, and changes nothing.

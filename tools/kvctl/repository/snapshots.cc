@@ -12,6 +12,7 @@
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
+#include "ringkv/token.h"
 #include "util/file_io.h"
 #include "util/local_path.h"
 
@@ -21,6 +22,9 @@ namespace {
 // An empty file with this name and a snapshot's id marks a directory as a download.
 constexpr const char* kDownloadMark = "RESTIC-SNAPSHOT-";
 constexpr size_t kSnapshotIdDigits = 8;  // as restic shows them
+// A file with this name and a hash of a repository's location holds the part that the next check reads.
+constexpr const char* kCheckMark = "RESTIC-CHECK-";
+constexpr int64_t kCheckParts = 30;
 
 struct ResticSnapshot {
   std::string id;
@@ -92,12 +96,15 @@ Result<Upload> Upload::prepare(const Restic& restic, const std::string& director
   if ((restic.repository + '/').starts_with(upload.directory_ + '/'))
     return invalid_argument("the repository must not be inside the backup directory");
   const Status probed = restic.probe();
+  if (probed.code() == StatusCode::kUnavailable)
+    return unavailable(probed.message() +
+                       "; if the repository doesn't exist yet, create it with `restic init`");
   if (!probed.ok() && probed.code() != StatusCode::kNotFound) return probed;
   upload.has_repository_ = probed.ok();
   return upload;
 }
 
-Result<std::string> Upload::send(const BackupInfo& backup, const BackupProgressCallback& on_progress) const {
+Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallback& on_progress) const {
   // The readers' lock keeps other commands from pruning what has been verified.
   const auto lock = FileDescriptor::open(directory_ + "/LOCK", O_RDONLY);
   if (::flock(lock.number(), LOCK_SH | LOCK_NB) != 0)
@@ -110,10 +117,63 @@ Result<std::string> Upload::send(const BackupInfo& backup, const BackupProgressC
   // `unlock` removes only stale locks, such as that of a killed upload.
   if (Status status = restic_.run({has_repository_ ? "unlock" : "init"}).status(); !status.ok())
     return status;
-  const Result<std::string> lines =
-      restic_.run({"backup", "--json", "--tag=ringkv", "--host=" + series_of(backup), "--exclude=lost+found",
-                   std::string("--exclude=") + kDownloadMark + '*', "."},
-                  directory_);
+  Result<std::string> snapshot = add_snapshot(backup);
+  if (!snapshot.ok()) return snapshot;
+  on_progress({.phase = "checking the repository"});
+  const Status checked = check_repository();
+  if (checked.ok()) return snapshot;
+  if (checked.code() != StatusCode::kCorruption) return checked;
+  on_progress({.phase = "repairing the repository"});
+  snapshot = replace_damaged(backup, *snapshot);
+  if (!snapshot.ok()) {
+    return corruption(
+        "the repository is damaged, and kvctl couldn't repair it: " + snapshot.status().message() +
+        "\nIf restic names a damaged pack, move that file out of the repository's folder data. If it names a "
+        "tree, "
+        "run `restic repair snapshots --forget` (restic 0.16 or later). Then repeat the backup. "
+        "You can also upload to a new repository.");
+  }
+  backup.warnings.push_back(
+      "the repository had lost data, and kvctl has repaired it; check the storage and its expiry rules");
+  return snapshot;
+}
+
+// restic uploads nothing that its index lists, so the lost files must leave the index first.
+Result<std::string> Upload::replace_damaged(const BackupInfo& backup, const std::string& snapshot) const {
+  if (Status status = restic_.run({"rebuild-index"}).status(); !status.ok()) return status;
+  Result<std::string> replacement = add_snapshot(backup);
+  if (!replacement.ok()) return replacement;
+  if (Status status = restic_.run({"forget", snapshot}).status(); !status.ok()) return status;
+  if (Status status = check_repository(); !status.ok()) return status;
+  return replacement;
+}
+
+// Checks that the storage has every file that a snapshot needs, and reads one part of the data. The part
+// advances only after a success, so damage that was found once fails every upload until it is repaired.
+Status Upload::check_repository() const {
+  const std::string mark = directory_ + '/' + kCheckMark + hex(token_of_key(restic_.repository)).substr(0, 8);
+  int64_t part = 0;
+  std::ifstream(mark) >> part;
+  // A job that starts with an empty directory each day still rotates.
+  if (part < 1 || part > kCheckParts) part = std::time(nullptr) / 86'400 % kCheckParts + 1;
+  // The check's lock would be exclusive, so any other upload would make it fail.
+  Status status = restic_
+                      .run({"check", "--no-lock",
+                            "--read-data-subset=" + std::to_string(part) + '/' + std::to_string(kCheckParts)})
+                      .status();
+  std::ofstream next(mark);
+  (void)::chmod(mark.c_str(), 0600);
+  next << (status.ok() ? part % kCheckParts + 1 : part) << '\n' << std::flush;
+  if (status.ok() && !next) return unavailable("can't write " + mark);
+  return status;
+}
+
+// With --force, restic reads every file, and doesn't depend on an earlier snapshot, which may be damaged.
+Result<std::string> Upload::add_snapshot(const BackupInfo& backup) const {
+  const Result<std::string> lines = restic_.run(
+      {"backup", "--force", "--json", "--tag=ringkv", "--host=" + series_of(backup), "--exclude=lost+found",
+       std::string("--exclude=") + kDownloadMark + '*', std::string("--exclude=") + kCheckMark + '*', "."},
+      directory_);
   if (!lines.ok()) return lines.status();
   const std::string_view all = without_blanks(*lines);
   auto summary = nlohmann::json::parse(all.substr(all.rfind('\n') + 1), nullptr, false);

@@ -18,12 +18,18 @@ class Upload {
   // Checks restic, the password and the connection, and changes nothing.
   static Result<Upload> prepare(const Restic& restic, const std::string& directory);
 
-  // Verifies the backup, makes the repository if there is none, and returns the new snapshot's id.
-  Result<std::string> send(const BackupInfo& backup, const BackupProgressCallback& on_progress) const;
+  // Verifies the backup, makes the repository if there is none, and returns the new snapshot's id. It
+  // succeeds only if the repository then passes a check, and uploads again what the repository has lost. A
+  // repair adds a warning to `backup`.
+  Result<std::string> send(BackupInfo& backup, const BackupProgressCallback& on_progress) const;
   // Keeps the new snapshot, and `keep` - 1 earlier ones of the same series and directory.
   Status remove_old(const BackupInfo& backup, const std::string& snapshot, uint32_t keep) const;
 
  private:
+  Result<std::string> add_snapshot(const BackupInfo& backup) const;
+  Result<std::string> replace_damaged(const BackupInfo& backup, const std::string& snapshot) const;
+  Status check_repository() const;
+
   Restic restic_;
   std::string directory_;  // canonical
   bool has_repository_ = false;
