@@ -129,6 +129,12 @@ class Rules(unittest.TestCase):
         self.assertEqual(claim["spec"]["resources"]["requests"]["storage"], "7Gi")
         self.assertEqual(claim["metadata"]["annotations"], {"helm.sh/resource-policy": "keep"})
 
+    def test_a_stuck_backup_is_stopped(self) -> None:
+        # `helm upgrade --reuse-values` from an earlier chart leaves the value unset.
+        for values, hours in (({}, 23), ({"deadlineHours": None}, 23), ({"deadlineHours": 500}, 500)):
+            job = render(backup={"enabled": True, **values})["CronJob", "kv-backup"]["spec"]["jobTemplate"]
+            self.assertEqual(job["spec"]["activeDeadlineSeconds"], hours * 3600)
+
     def test_the_job_that_binds_the_backup_claim_is_renamed_when_its_pod_changes(self):
         def names(**values):
             return {name for _, name in render(**EVERYTHING, **values) if name.startswith("kv-bind-")}

@@ -47,6 +47,8 @@ backup:
   enabled: false
   schedule: "0 3 * * *"
   keep: 14
+  # A backup that has not finished after this time is stopped, so that the next one can start.
+  deadlineHours: 23
   # A restic repository that also gets each backup, such as s3:https://HOST/BUCKET/PATH.
   repository: ""
   # The name of a Secret with restic's variables: RESTIC_PASSWORD, and credentials such as AWS_ACCESS_KEY_ID.

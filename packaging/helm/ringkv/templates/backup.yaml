@@ -55,6 +55,8 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # A pod that can't start doesn't count as failed, so its Job would block all later ones.
+      activeDeadlineSeconds: {{ mul (.Values.backup.deadlineHours | default 23) 3600 }}
       # A retry continues the interrupted backup. It starts only when the earlier pod has ended.
       backoffLimit: 3
       podReplacementPolicy: Failed
