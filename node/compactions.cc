@@ -35,7 +35,7 @@ void Compactions::on_tick(Time now) {
 // A rewrite that runs out of space would make the store fail.
 void Compactions::begin(const Life::DiskSpace& space) {
   for (Request& request : requests_) request.begun = true;
-  const uint64_t needed = ReclaimTrigger::room_needed(life_.store().leaves().bytes());
+  const uint64_t needed = ReclaimTrigger::room_needed(life_.store().leaves().bytes(), space.size_bytes);
   if (space.free_bytes <= needed) {
     return finish(out_of_space(cat(name_, " needs more than ", human_bytes(needed),
                                    " of free disk to compact, and has ", human_bytes(space.free_bytes),

@@ -13,6 +13,7 @@ constexpr Duration kDiskCheckPause = std::chrono::milliseconds(100);
 // While the node writes nothing and its disk has room.
 constexpr Duration kIdleDiskCheckPause = std::chrono::seconds(1);
 constexpr uint64_t kDiskReserveBytesMax = uint64_t{1} << 30;
+constexpr uint64_t kSmallDiskReserveBytes = uint64_t{128} << 20;
 constexpr uint64_t kDiskReserveShare = 20;  // a twentieth of the disk
 
 GarbageTrigger::Live live_data_of(const Life& life) {
@@ -56,10 +57,14 @@ void DiskSpaceWatch::simulate_full(Life& life, bool full) {
 }
 
 // The write buffers must still fit into table files. On a small disk they are more than 5 % of it.
+// A rewrite must fit too, and may take 32 memtables (storage/rocksdb/rocksdb_sizes.cc).
 uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
   if (settings_.reserve_bytes != 0) return settings_.reserve_bytes;
-  const uint64_t share = std::max(space.size_bytes / kDiskReserveShare, settings_.write_buffer_bytes);
-  return std::min({kDiskReserveBytesMax, share, space.size_bytes / 2});
+  const uint64_t memtable = settings_.write_buffer_bytes * 2 / 3;
+  const uint64_t least = std::min({kSmallDiskReserveBytes, space.size_bytes / 8, 32 * memtable});
+  const uint64_t share =
+      std::max({space.size_bytes / kDiskReserveShare, settings_.write_buffer_bytes, least});
+  return std::min({std::max(kDiskReserveBytesMax, 32 * memtable), share, space.size_bytes / 2});
 }
 
 void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
@@ -70,10 +75,12 @@ void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
     life.refuse_puts(cat("the disk of ", settings_.name, " counts as full until `kvctl fault disk-full ",
                          settings_.name, " off`"));
   } else if (space.free_bytes < reserve) {
-    life.refuse_puts(cat("the disk of ", settings_.name, " has ", human_bytes(space.free_bytes),
-                         " free, below its reserve of ", human_bytes(reserve),
-                         ": free some space, or delete keys. With less than 512 MiB free, delete enough that "
-                         "the remaining data fits into the free space. Puts resume automatically"));
+    life.refuse_puts(cat(
+        "the disk of ", settings_.name, " has ", human_bytes(space.free_bytes),
+        " free, below its reserve of ", human_bytes(reserve),
+        ": free some space, or delete keys. With less than ",
+        human_bytes(rewrite_room_bytes(space.size_bytes)),
+        " free, delete enough that the remaining data fits into the free space. Puts resume automatically"));
   } else if (refused) {
     life.take_puts();
     log_.info("storage", cat("puts are accepted again: ", human_bytes(space.free_bytes), " free"));
@@ -92,10 +99,13 @@ bool DiskSpaceWatch::has_much_garbage(const Life& life) {
 void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
   const uint64_t live_bytes = life.store().leaves().bytes();
   // The new files must not push the disk below its reserve, where puts are refused.
-  const bool is_worthwhile = has_much_garbage(life) &&
-                             space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes);
+  const bool is_worthwhile =
+      has_much_garbage(life) &&
+      space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes, space.size_bytes);
   if (life.is_reclaiming()) return;
-  if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space)}) && !is_worthwhile) return;
+  if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space), space.size_bytes}) &&
+      !is_worthwhile)
+    return;
   log_.info("storage", "compacting the store to free the disk space of deleted data");
   life.reclaim_all();
 }

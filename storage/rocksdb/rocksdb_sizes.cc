@@ -7,6 +7,8 @@
 #include <bit>
 #include <system_error>
 
+#include "storage/compaction.h"
+
 namespace ringkv {
 
 EngineResources engine_resources(const std::filesystem::path& database, uint64_t memory_bytes) {
@@ -28,6 +30,11 @@ RocksdbSizes rocksdb_sizes(const EngineResources& resources) {
   RocksdbSizes sizes;
   // Larger memtables mean fewer rewrites of each byte, but also a longer log to replay after a crash.
   sizes.memtable_bytes = std::clamp(resources.memory_bytes / 8 * 3, kLeastMemtable, 256 * kMebibyte);
+  // Level 0 and the level below it are merged in one step. They hold 16 memtables, or more under load, so the
+  // disk's reserve of a twentieth must have room for 32.
+  const uint64_t disk_bytes = resources.disk_bytes == 0 ? UINT64_MAX : resources.disk_bytes;
+  const uint64_t room = rewrite_room_bytes(disk_bytes);
+  sizes.memtable_bytes = std::min(sizes.memtable_bytes, std::max(disk_bytes / 20 / 32, room / 16));
   sizes.write_buffer_bytes = sizes.memtable_bytes * 3 / 2;
   sizes.block_cache_bytes = std::max(resources.memory_bytes, 2 * kLeastMemtable) - sizes.write_buffer_bytes;
   // A shard must stay large enough for the blocks of large values.
@@ -38,7 +45,9 @@ RocksdbSizes rocksdb_sizes(const EngineResources& resources) {
   // ports leave a quarter of the descriptors.
   const uint64_t open_files = std::clamp<uint64_t>(resources.descriptors / 4, 512, 65'536);
   sizes.open_files = static_cast<int>(open_files);
-  sizes.table_file_bytes = std::clamp(2 * resources.disk_bytes / open_files, 64 * kMebibyte, 256 * kMebibyte);
+  sizes.table_file_bytes = std::clamp(2 * resources.disk_bytes / open_files, room / 8, 256 * kMebibyte);
+  sizes.compaction_bytes =
+      std::clamp(disk_bytes / 80, room / 2, std::max(room / 4 * 3, 2 * sizes.table_file_bytes));
   sizes.compaction_threads = static_cast<int>(std::clamp(resources.cores / 2, 1U, 8U));
   return sizes;
 }

@@ -22,6 +22,7 @@ struct RocksdbSizes {
   uint64_t block_cache_bytes = 0;
   int block_cache_shard_bits = 0;
   uint64_t table_file_bytes = 0;
+  uint64_t compaction_bytes = 0;  // A step of a rewrite may take up to twice as much.
   int open_files = 0;
   int compaction_threads = 0;
 };

@@ -53,8 +53,7 @@ rocksdb::ColumnFamilyOptions family_options(const RocksdbSizes& sizes,
   family.table_factory = std::move(table);
   family.compression = rocksdb::kLZ4Compression;
   family.level_compaction_dynamic_level_bytes = true;
-  family.max_compaction_bytes =
-      512 * kMiB;  // old and new files stand side by side: half of a large disk's reserve
+  family.max_compaction_bytes = sizes.compaction_bytes;
   // Erasures are small, and never fill a level: what they have erased would keep its disk, and every walk
   // would cross it, until as much has been written again.
   constexpr size_t kEntries = 20'000;

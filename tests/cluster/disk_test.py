@@ -97,7 +97,7 @@ class FullDisk(unittest.TestCase):
     def test_below_the_reserve_puts_are_refused_by_name_and_taken_again_without_a_restart(self):
         with SmallDisk(160, "--disk-reserve", "48MiB", "--memory", "32MiB") as node:
             self.assertEqual(node.kvctl("put", "before", "v").returncode, DONE)
-            ballast = node.ballast(100 * MIB)
+            ballast = node.ballast(120 * MIB)
             wait_until(lambda: node.kvctl("put", "k", "v").returncode == FAILED, "puts to be refused")
             refused = node.kvctl("put", "k", "v")
             self.assertIn(b"OUT_OF_SPACE", refused.stderr)

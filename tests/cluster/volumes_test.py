@@ -8,7 +8,7 @@ import stat
 import subprocess
 import unittest
 
-from processes import (DONE, FAILED, FORBIDDEN, NOT_FOUND, ROOT, UNKNOWN, WRONG_USE, Cluster, Node, free_ports,
+from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROOT, UNKNOWN, WRONG_USE, Cluster, Node, free_ports,
                        wait_until)
 
 MIB = 1 << 20
@@ -99,10 +99,36 @@ class FullVolume(unittest.TestCase):
             self.assertEqual(node.kvctl("get", "kept").stdout, b"v")
             self.assertEqual(node.json("stats")["store.log_damaged"], 0)
 
+    def test_deletes_and_a_compaction_free_a_volume_of_one_gibibyte(self) -> None:
+        value = os.urandom(MIB)
+        with Volume(1024, "--partitions", "16") as node:
+            def put(key: str) -> bool:
+                return node.kvctl("--timeout", "60s", "put", key, "-", stdin=value).returncode == DONE
+
+            def is_at_rest() -> bool:
+                stats = node.json("stats")
+                return not any(stats[f"engine.{name}"] for name in ("compactions_running", "compaction_pending"))
+
+            if not LONG:  # This file stands in for most of the data.
+                subprocess.run(["fallocate", "-l", "650M", node.data / "other"], check=True)
+            node.start()
+            stored = 0
+            for _ in range(3):  # A running compaction takes space only for a while.
+                while put(f"{stored % 6}:{stored}"):
+                    stored += 1
+                wait_until(is_at_rest, "compactions to end")
+            self.assertEqual(node.kvctl("--timeout", "60s", "del", "--prefix", "0:", "--yes").returncode, DONE)
+            wait_until(lambda: node.kvctl("--timeout", "60s", "compact").returncode == DONE, "a compaction")
+            wait_until(lambda: put("next"), "puts to be taken again")
+            self.assertEqual(node.kvctl("get", "1:1").stdout, value)
+            self.assertEqual(node.json("stats")["store.fences"], 0)
+
     def test_the_default_reserve_is_what_the_help_says(self):
-        for volume, reserve in ((64, 32), (200, 48), (2000, 100), (40_000, 1024)):
+        for volume, reserve in ((64, 32), (200, 48), (800, 100), (2000, 128), (4000, 200), (40_000, 1024)):
             with self.subTest(volume=volume), Volume(volume) as node:
                 self.assertEqual(round(node.start().json("stats")["disk.reserve_bytes"] / MIB), reserve)
+        with Volume(400_000, "--memory", "8GiB") as node:
+            self.assertEqual(node.start().json("stats")["disk.reserve_bytes"], 8192 * MIB)
 
 
 @needs_root

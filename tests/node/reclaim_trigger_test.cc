@@ -34,5 +34,10 @@ TEST(ReclaimTrigger, WaitsForRoomForWhatStays) {
   EXPECT_TRUE(is_due(trigger, 5, 10));
 }
 
+TEST(ReclaimTrigger, IsDueJustBelowTheReserveOfASmallDisk) {
+  EXPECT_TRUE(ReclaimTrigger().is_due(
+      {.live_bytes = 800 << 20, .free_bytes = 100 << 20, .reserve_bytes = 128 << 20, .disk_bytes = 1 << 30}));
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -15,7 +15,16 @@ TEST(RocksdbSizes, AllFilesOfATerabyteStayOpenWithTheUsualLimitsOfAService) {
 
 TEST(RocksdbSizes, ASmallDiskKeepsSmallFiles) {
   EXPECT_EQ(rocksdb_sizes({.descriptors = 1024, .disk_bytes = uint64_t{8} << 30}).table_file_bytes,
-            64U << 20);
+            32U << 20);
+}
+
+TEST(RocksdbSizes, EachStepOfARewriteFitsIntoATwentiethOfTheDisk) {
+  for (const uint64_t gibibytes : {3U, 10U, 20U, 100U}) {
+    const uint64_t disk = gibibytes << 30;
+    const RocksdbSizes sizes = rocksdb_sizes({.memory_bytes = uint64_t{8} << 30, .disk_bytes = disk});
+    EXPECT_LE(32 * sizes.memtable_bytes, disk / 20);
+    EXPECT_LE(4 * sizes.compaction_bytes, disk / 20);
+  }
 }
 
 TEST(RocksdbSizes, MemtablesAndTheBlockCacheShareExactlyTheMemory) {
