@@ -264,6 +264,8 @@ struct Fields<TransferReport> {
     field(&TransferReport::fullest_group_percent, {14, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group_partition, {15, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::limited_buckets, {16, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::fullest_group_bucket, {17, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::fullest_group, {18, "", Form::kPlain, Shown::kNever});
   }
 };
 

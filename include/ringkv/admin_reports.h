@@ -276,6 +276,8 @@ struct TransferReport {
   uint32_t fullest_group_percent = 0;
   uint32_t fullest_group_partition = 0;
   std::vector<BucketSize> limited_buckets = {};
+  std::string fullest_group_bucket = {};  // empty until the node has looked it up
+  std::string fullest_group = {};         // as display_key() quotes it; empty in a cluster with TLS
 };
 
 struct RepairReport {

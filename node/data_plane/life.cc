@@ -77,7 +77,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .leaf_limits = settings.leaf_limits,
                     .is_first_boot = opened.generation <= 1,
                     .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); },
-                    .bucket_sizes = &replica_.bucket_sizes()},
+                    .bucket_sizes = &replica_.bucket_sizes(),
+                    .group_names = &group_names_.known()},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       reads_(
           environment.clock,
@@ -583,6 +584,7 @@ void Life::on_tick(Time now) {
   for (ProtocolCore* core : cores_) {
     if (converging_ || core != &convergence_) core->tick(moment, outbox);
   }
+  if (converging_ && !failed_) group_names_.on_tick(ring_view(), jobs_, now);
   hint_overflow_log_.look(convergence_.hint_keeper().overflows(), hints_.counts(), ring_view());
   if (!outbox.empty()) perform(outbox);
 }

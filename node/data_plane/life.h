@@ -21,6 +21,7 @@
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/disk_stall_watch.h"
 #include "node/data_plane/environment.h"
+#include "node/data_plane/group_names.h"
 #include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
@@ -265,6 +266,7 @@ class Life final : public DataPlane, private Committer::Observer {
   Coordinator coordinator_;
   Registers registers_;
   AtomicWrites atomic_writes_{coordinator_};
+  GroupNames group_names_{environment_.log, store_, settings_.leaf_limits};
   Convergence convergence_;
   Watches watches_{coordinator_.view(), boot()};
   Subscribers subscribers_;

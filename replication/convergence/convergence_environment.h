@@ -37,6 +37,7 @@ struct ConvergenceSettings {
   // It is called after each round that helps to fill a partition (replication/consistent/promises.h).
   std::function<void(Partition)> raise_fence = {};
   const BucketSizes* bucket_sizes = nullptr;  // for the TransferReport
+  const GroupsByLeaf* group_names = nullptr;  // for the TransferReport
 };
 
 // Counters since the start of this life; `stats` shows them by these names.

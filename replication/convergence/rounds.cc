@@ -6,6 +6,7 @@
 #include "base/environment/random.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
+#include "replication/convergence/fullest_group.h"
 
 namespace ringkv {
 namespace {
@@ -25,18 +26,17 @@ Duration rest_after(const Pull& pull) {
 }
 
 void add_fullest_group(const ConvergenceEnvironment& environment, TransferReport& report) {
-  const Ring& ring = environment.view.ring();
-  const std::vector<BucketDescription>& buckets = ring.description().buckets;
-  const auto is_ordered = [](const BucketDescription& bucket) { return bucket.separator.has_value(); };
-  if (std::none_of(buckets.begin(), buckets.end(), is_ordered)) return;
-  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    const uint32_t percent = fullest_group_percent(environment.store.leaves(), environment.store.markers(),
-                                                   partition, environment.settings.leaf_limits);
-    if (percent <= report.fullest_group_percent || !ring.is_owner(environment.view.self(), partition))
-      continue;
-    report.fullest_group_percent = percent;
-    report.fullest_group_partition = partition;
-  }
+  const FullLeaf fullest =
+      fullest_own_leaf(environment.view, environment.store, environment.settings.leaf_limits);
+  report.fullest_group_percent = fullest.percent;
+  report.fullest_group_partition = fullest.leaf / kLeavesPerPartition;
+  const GroupsByLeaf* names = environment.settings.group_names;
+  if (fullest.percent == 0 || names == nullptr || !names->contains(fullest.leaf)) return;
+  const GroupName& name = names->at(fullest.leaf);
+  report.fullest_group_bucket = name.bucket;
+  // The role `monitor` gets this report, and must not see a part of a key.
+  if (!name.bucket.empty() && !environment.view.ring().description().security.is_on())
+    report.fullest_group = display_key(name.group);
 }
 
 void add_limited_buckets(const ConvergenceEnvironment& environment, TransferReport& report) {

@@ -1,6 +1,13 @@
 #include "storage/merkle/large_leaves.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "base/ring/stored_bucket.h"
+#include "storage/merkle/leaf_sums.h"
+#include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {
@@ -29,16 +36,45 @@ GroupSize group_size_in(const LeafTable& leaves, const MarkerCounts& markers, Le
   return {above_average(own.keys, total.keys), above_average(own.bytes, total.bytes)};
 }
 
-uint32_t fullest_group_percent(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
-                               const LeafLimits& limits) {
+FullLeaf fullest_leaf(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
+                      const LeafLimits& limits) {
   const Leaf& total = leaves.partition_total(partition);
-  if (percent_of_limit({total.keys, total.bytes}, limits) < kReportedPercentMin) return 0;
+  if (percent_of_limit({total.keys, total.bytes}, limits) < kReportedPercentMin) return {};
+  FullLeaf most;
+  for (LeafId leaf = partition * kLeavesPerPartition; leaf < (partition + 1) * kLeavesPerPartition; ++leaf) {
+    const Leaf all = leaves.at(leaf);
+    if (percent_of_limit({all.keys, all.bytes}, limits) < kReportedPercentMin) continue;
+    const uint64_t percent = percent_of_limit(group_size_in(leaves, markers, leaf), limits);
+    if (percent > most.percent) most = {leaf, static_cast<uint32_t>(percent)};
+  }
+  return most.percent < kReportedPercentMin ? FullLeaf() : most;
+}
+
+GroupName largest_group_in(Engine& engine, FullLeaf full, uint32_t partitions, const LeafLimits& limits) {
+  constexpr uint64_t kReadPercentMax = 400;
+  GroupName largest;
   uint64_t most = 0;
-  for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf)
-    most = std::max(
-        most,
-        percent_of_limit(group_size_in(leaves, markers, partition * kLeavesPerPartition + leaf), limits));
-  return most < kReportedPercentMin ? 0 : static_cast<uint32_t>(most);
+  GroupSize read;
+  GroupSize of_token;
+  Token token = 0;
+  const std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, first_key_of_leaf(full.leaf, partitions),
+                                                     end_key_of_leaf(full.leaf, partitions));
+  for (; cursor->valid() && most <= full.percent / 2 && percent_of_limit(read, limits) < kReadPercentMax;
+       cursor->next()) {
+    read = {read.keys + 1, read.bytes + cursor->value().size()};
+    const std::optional<StorageKeyParts> parts = parse_storage_key(cursor->key());
+    const Result<RecordHead> head = decode_record_head(cursor->value());
+    if (!parts || !bucket_separator(parts->bucket) || !head.ok() || head->marker || head->content_bytes == 0)
+      continue;
+    if (parts->token != token) of_token = {};
+    token = parts->token;
+    of_token = {of_token.keys + 1, of_token.bytes + head->content_bytes};
+    if (percent_of_limit(of_token, limits) <= most) continue;
+    most = percent_of_limit(of_token, limits);
+    largest = {std::string(plain_bucket(parts->bucket)),
+               std::string(group_of_key(parts->key, bucket_separator(parts->bucket)))};
+  }
+  return largest;
 }
 
 bool has_large_leaf(const LeafTable& leaves, Partition partition, const LeafLimits& limits) {

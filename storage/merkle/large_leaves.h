@@ -4,7 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <string>
 
+#include "storage/engine/engine.h"
 #include "storage/merkle/leaf_table.h"
 #include "storage/merkle/marker_counts.h"
 
@@ -27,8 +30,22 @@ GroupSize group_size_in(const LeafTable& leaves, const MarkerCounts& markers, Le
 
 // The largest share of a limit that a group of the partition has reached. It is 0 below one half, which saves
 // the look at the leaves of most partitions.
-uint32_t fullest_group_percent(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
-                               const LeafLimits& limits);
+struct FullLeaf {
+  LeafId leaf = 0;
+  uint32_t percent = 0;
+};
+FullLeaf fullest_leaf(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
+                      const LeafLimits& limits);
+
+struct GroupName {
+  std::string bucket;  // empty: no group was found
+  std::string group;
+};
+using GroupsByLeaf = std::map<LeafId, GroupName>;
+
+// Blocks. It stops at a group that explains more than half of `full.percent`, and reads at most four times a
+// group's limit.
+GroupName largest_group_in(Engine& engine, FullLeaf full, uint32_t partitions, const LeafLimits& limits);
 
 bool has_large_leaf(const LeafTable& leaves, Partition partition, const LeafLimits& limits);
 

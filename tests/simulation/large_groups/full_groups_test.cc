@@ -60,6 +60,20 @@ TEST_F(FullGroups, AreReportedFromHalfOfTheLimit) {
   EXPECT_EQ(report().fullest_group_partition, place(0).partition);
 }
 
+TEST_F(FullGroups, AreNamedAmongOtherGroupsOfTheirLeafEvenAfterARestart) {
+  for (int number = 0, neighbours = 0; neighbours < 3; ++number) {
+    const std::string key = cat(number, "/1");
+    if (place_of({.partitions = 64}, stored_bucket("mail", 0, '/'), key).leaf != place(0).leaf) continue;
+    EXPECT_EQ(try_put({.bucket = "mail", .key = key, .change = PutValue{"v"}}), Status());
+    ++neighbours;
+  }
+  fill(kLimit / 2);
+  stop(1);
+  start(1);
+  EXPECT_EQ(report().fullest_group_bucket, "mail");
+  EXPECT_EQ(report().fullest_group, "'ada'");
+}
+
 // n3 is down, so no marker can be retired.
 class ConsistentQueue : public FullGroups {
  protected:
