@@ -272,8 +272,11 @@ void Replica::answer(NodeId to, BatchNumber after, Message message, MessageOutbo
   answers_waiting_.emplace(after, WaitingAnswer{to, std::move(message), bytes});
 }
 
+// One record can exceed the limit by itself. It must not fail small answers, or hide another answer's error.
 bool Replica::may_wait(size_t bytes) const {
-  return waiting_bytes_ == 0 || waiting_bytes_ + bytes <= settings_.held_bytes_max;
+  constexpr size_t kSmallAnswerBytesMax = size_t{4} << 10;
+  const size_t limit = (bytes <= kSmallAnswerBytesMax ? 4 : 1) * settings_.held_bytes_max;
+  return waiting_bytes_ == 0 || waiting_bytes_ + bytes <= limit;
 }
 
 Status Replica::too_much_waits() { return overloaded("too many large answers wait for one commit"); }

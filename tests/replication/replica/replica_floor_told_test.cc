@@ -224,6 +224,29 @@ TEST_F(ReplicaFloor, AnswersOfScansDoNotPileUpBehindACommitThatHangs) {
   }
 }
 
+TEST_F(ReplicaFloor, ASmallAnswerWaitsBesideLargeOnesThatExceedTheLimit) {
+  for (uint64_t i = 1; i <= 5; ++i) {
+    merge(record_of(sample::value({kB, i}, std::string(13 << 20, 'v'))));
+    commit();
+  }
+  fixture_.put("other", "x");
+  begin_commit();
+  const Partition large = StoreFixture::place("k").partition;
+  for (const Partition partition : {large, (large + 1) % kTestPartitions}) {
+    MessageOutbox outbox;
+    replica_->on(
+        kOther,
+        ReplicaScan{.partitions = {partition}, .records_max = 1, .values = true, .deadline = kDeadline}, kNow,
+        outbox);
+    carry(outbox);
+    read_disk();
+  }
+  EXPECT_EQ(last<ReplicaScanReply>(), nullptr);
+  finish_commit();
+  ASSERT_NE(last<ReplicaScanReply>(), nullptr);
+  EXPECT_TRUE(last<ReplicaScanReply>()->status.ok());
+}
+
 // ---- Who may ask
 
 TEST_F(ReplicaFloor, KeysOfOthersAreForbiddenAndNamed) {
