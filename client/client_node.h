@@ -49,6 +49,11 @@ class ClientNode {
   // Over all of its connections. Puts wait for disks, and gets mostly don't.
   StallWatch& stalls(bool of_puts) { return of_puts ? put_stalls_ : get_stalls_; }
   RecentLoad& load() { return load_; }  // the requests for keys that were routed to it
+  // A node that has answered UNAVAILABLE may be cut off, so requests for keys prefer other nodes for a while.
+  void on_answer(const Status& status, Time now) {
+    if (status.code() == StatusCode::kUnavailable) avoided_until_ = now + std::chrono::seconds(2);
+  }
+  bool is_avoided(Time now) const { return now < avoided_until_; }
 
   // Connects all that isn't; `want` only when it has rested since it failed last.
   void dial(Time now);
@@ -90,6 +95,7 @@ class ClientNode {
   SiteNumber site_ = kNoSite;
   ClientLink* filling_ = nullptr;
   Time failed_at_ = Time::min();
+  Time avoided_until_ = Time::min();
   Time rests_until_{};
   Duration rest_;  // after the next failure
   bool disk_full_ = false;

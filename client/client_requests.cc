@@ -448,6 +448,7 @@ Status ClientRequests::take_reply(ClientLink& link, const Frame& frame, Request&
   const Time now = clock_.now();
   link.note_answer_time(now - request.sent_at);
   if (request.key) link.node().stalls(request.is_put()).on_heard(now);
+  link.node().on_answer(reply->status, now);
   request.at = At::kReady;
   settle(frame.request, *std::move(reply));
   return {};

@@ -53,6 +53,10 @@ ClientRouter::Choice ClientRouter::choose(const Wanted& wanted, Time now) {
 }
 
 ClientRouter::Choice ClientRouter::choose_without_owner(const Wanted& wanted, Time now) {
+  // An administrative request asks for the view of the given node, so it stays there.
+  if (wanted.sites != Sites::kAny && home_.node().is_avoided(now)) {
+    if (ClientLink* link = not_avoided(now)) return {link, 0};
+  }
   if (ClientLink* link = home_.node().usable()) return {link, 0};
   home_.want(now);
   ClientLink* const any = any_usable();
@@ -78,8 +82,9 @@ ClientLink* ClientRouter::owner_for(const Wanted& wanted, std::span<const uint16
     ClientLink* link = node->usable();
     if (link == nullptr) {
       node->want(now);
-    } else if (wanted.passed_over > 0 || wanted.needs_first_owner ||
-               !node->stalls(wanted.is_put).is_stalled(now)) {
+    } else if (wanted.passed_over > 0 ||
+               (!node->is_avoided(now) &&
+                (wanted.needs_first_owner || !node->stalls(wanted.is_put).is_stalled(now)))) {
       return link;
     } else if (first_stalled == nullptr) {
       first_stalled = link;
@@ -117,6 +122,16 @@ ClientLink* ClientRouter::link_of(Boot boot) {
 ClientLink* ClientRouter::any_usable() {
   for (const auto& [address, node] : nodes_) {
     if (ClientLink* link = node->usable()) return link;
+  }
+  return nullptr;
+}
+
+// Dials the nodes that it passes.
+ClientLink* ClientRouter::not_avoided(Time now) {
+  for (const auto& [address, node] : nodes_) {
+    if (node->is_avoided(now) || node->is_in_other_site()) continue;
+    if (ClientLink* link = node->usable()) return link;
+    node->want(now);
   }
   return nullptr;
 }

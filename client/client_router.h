@@ -85,6 +85,7 @@ class ClientRouter {
   bool count_get(const KeyIdentity& key, Time now);  // Returns whether the key is hot.
   uint32_t first_below_bound(std::span<const uint16_t> owners, Time now);
   ClientLink* any_usable();
+  ClientLink* not_avoided(Time now);
   Choice choose_without_owner(const Wanted& wanted, Time now);
   ClientLink* usable_in_own_site();
   void dial_own_site(Time now);

@@ -186,6 +186,7 @@ Status ClientWaits::on_frame(ClientLink& link, const Frame& frame) {
   if (frame.type == FrameType::kClientReplyValues) return collect_reply_values(frame, wait.earlier_values);
   Result<ClientReply> reply = codec_.decode_client_reply(frame, wait.earlier_values);
   if (!reply.ok()) return reply.status();
+  link.node().on_answer(reply->status, clock_.now());
   settle(found->second, *std::move(reply));
   return {};
 }
