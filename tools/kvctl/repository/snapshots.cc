@@ -120,7 +120,9 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
   Result<std::string> snapshot = add_snapshot(backup);
   if (!snapshot.ok()) return snapshot;
   on_progress({.phase = "checking the repository"});
-  const Status checked = check_repository();
+  Status checked = check_repository();
+  // Another job's pruning, or a failed download, also looks like damage.
+  if (checked.code() == StatusCode::kCorruption) checked = check_repository();
   if (checked.ok()) return snapshot;
   if (checked.code() != StatusCode::kCorruption) return checked;
   on_progress({.phase = "repairing the repository"});
@@ -129,8 +131,7 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
     return corruption(
         "the repository is damaged, and kvctl couldn't repair it: " + snapshot.status().message() +
         "\nIf restic names a damaged pack, move that file out of the repository's folder data. If it names a "
-        "tree, "
-        "run `restic repair snapshots --forget` (restic 0.16 or later). Then repeat the backup. "
+        "tree, run `restic repair snapshots --forget` (restic 0.16 or later). Then repeat the backup. "
         "You can also upload to a new repository.");
   }
   backup.warnings.push_back(
