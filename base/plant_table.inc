@@ -188,6 +188,8 @@ RINGKV_PLANT(kTakeForeignFirstTry, "take-foreign-first-try", "a node takes a fir
 // Sentinel
 RINGKV_PLANT(kNameUnreachableMaster, "name-unreachable-master", "a sentinel names a member that it can't reach",
              "simulation:Sentinel.NamesAnotherNodeWhileTheMasterIsFrozen")
+RINGKV_PLANT(kKeepClientsWhenCutOff, "keep-clients-when-cut-off", "a node without a quorum names itself as the master",
+             "simulation:Sentinel.NamesNobodyWithoutAQuorum")
 
 // Security
 RINGKV_PLANT(kTrustUnprovenGreeting, "trust-unproven-greeting", "a greeting counts without a member's key",

@@ -20,6 +20,9 @@ const clientLink = (name) => html("a", { href: `#/slow?${new URLSearchParams({ c
 /** @param {string} name A refused request may name any bytes. */
 const bucketText = (name) => escaped(String.fromCharCode(...new TextEncoder().encode(name))) || "(default)";
 
+/** @param {string} name */
+const bucketLink = (name) => html("a", { href: `#/slow?${new URLSearchParams({ bucket: name })}` }, bucketText(name));
+
 /** @param {SlowRequest} request */
 function requestRow(request) {
   const time = new Date(request.time_ms);
@@ -33,7 +36,7 @@ function requestRow(request) {
     nodeLink(request.node),
     html("span", { title: request.address }, clientLink(request.client), html("span", "muted", ` ${request.port}`)),
     html("span", { class: "request", title: bytes(request.bytes) }, `${request.operation} `, key),
-    bucketText(request.bucket),
+    bucketLink(request.bucket),
     html("span", {}, sign(request.failed ? "bad" : "warning"), request.code === "OK" ? "slow" : request.code),
     request.last_owner ? nodeLink(request.last_owner) : UNKNOWN,
     latency(request.total_us),
@@ -56,6 +59,8 @@ export class SlowPage {
   #onlyFailed = false;
   /** @type {string?} */
   #client = null;
+  /** @type {string?} */
+  #bucket = null;
   /** @type {{answer: SlowRequests, untilMs: number}?} */
   #kept = null;
   #problem = html("p", { id: "slow-problem", class: "problem", role: "alert" });
@@ -97,6 +102,7 @@ export class SlowPage {
   show(parameters) {
     this.#onlyFailed = parameters.get("failed") === "true";
     this.#client = parameters.get("client");
+    this.#bucket = parameters.get("bucket");
     this.#kept = null;
     this.#poller.start();
   }
@@ -109,8 +115,9 @@ export class SlowPage {
   async #fetch(signal) {
     if (this.#kept && performance.now() < this.#kept.untilMs) return this.#kept.answer;
     const client = this.#client ? `&client=${encodeURIComponent(this.#client)}` : "";
+    const bucket = this.#bucket === null ? "" : `&bucket=${encodeURIComponent(this.#bucket)}`;
     /** @type {SlowRequests} */
-    const answer = await requestJson("GET", `slow?failed=${this.#onlyFailed}${client}`, { signal });
+    const answer = await requestJson("GET", `slow?failed=${this.#onlyFailed}${client}${bucket}`, { signal });
     this.#kept = { answer, untilMs: performance.now() + KEPT_MS_PER_ENTRY * (answer.requests.length + answer.omitted) };
     return answer;
   }
@@ -119,13 +126,14 @@ export class SlowPage {
   #draw({ requests, omitted, clients, buckets, unreachable }) {
     const client = this.#client;
     const rows = requests.slice(0, ROWS_MAX).map(requestRow);
-    const isFiltered = this.#onlyFailed || client;
+    const bucketFilter = this.#bucket !== null && `Only bucket ${bucketText(this.#bucket)} · `;
+    const isFiltered = this.#onlyFailed || client || bucketFilter;
     update(this.#problem, unreachable.length > 0 && `No report from ${listed(unreachable)}.`);
     update(this.#clients, countsElement("Client", clients, clientLink));
-    update(this.#buckets, countsElement("Bucket", buckets, bucketText));
+    update(this.#buckets, countsElement("Bucket", buckets, bucketLink));
     update(
       this.#filter,
-      html("span", {}, this.#onlyFailed && "Only failed · ", client && `Only ${client} · `),
+      html("span", {}, this.#onlyFailed && "Only failed · ", client && `Only ${client} · `, bucketFilter),
       html("a", { href: isFiltered ? "#/slow" : "#/slow?failed=true" }, isFiltered ? "Show all" : "Show only failed"),
     );
     update(

@@ -13,6 +13,7 @@
 
 #include "base/ring/sites.h"
 #include "base/text.h"
+#include "node/monitoring/serving.h"
 #include "node/site_health.h"
 #include "replication/coordinator/admission.h"
 #include "replication/protocol/quorum.h"
@@ -85,6 +86,10 @@ class HealthJudge {
     const Outage local = serves_locally(writers_.own_site()) ? find_outage(writers_.own_site()) : Outage();
     const std::string local_verdict = outage.exists() ? verdict_on_local_buckets(local) : "";
     if (!outage.exists()) outage = local;
+    const Status own_site = check_serves_local_buckets(writers_);
+    if (!outage.exists() && !own_site.ok())
+      outage = {
+          .buckets = " in local buckets", .unreadable = ring_.partitions(), .unwritable = ring_.partitions()};
     const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
     if (awaits_members) outage.unwritable = ring_.partitions();
     ClusterHealth health;
@@ -105,6 +110,7 @@ class HealthJudge {
     }
     const CutLinks links_at_fault = take_links_at_fault(outage, links);
     health.reasons = problems_of(outage, links_at_fault);
+    if (!own_site.ok()) health.reasons.push_back(own_site.message());
     if (awaits_members) {
       health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
                                    " nodes of --bootstrap-expect have joined; start the others"));
@@ -243,11 +249,11 @@ class HealthJudge {
     if (!has_local_scope()) return;
     for (const Ring::Site& site : ring_.sites()) {
       const auto answers_there = [&](uint16_t one) { return is_in_scope(one, site.number) && answers(one); };
-      if (members_where(answers_there).empty()) continue;
+      if (site.number == writers_.own_site() || members_where(answers_there).empty()) continue;
       if (!site.serves()) {
         lines.push_back(cat("site ", site.name, " serves no local requests while it ",
                             site.present_copies == 0 ? "joins" : "leaves"));
-      } else if (site.number != writers_.own_site()) {
+      } else {
         const Outage outage = find_outage(site.number);
         if (outage.exists())
           lines.push_back(cat("the cluster cannot serve ", outage_text(outage, ring_.partitions())));
@@ -508,9 +514,13 @@ class HealthJudge {
       if (condition.report && condition.report->fullest_group_percent > most) fullest = &*condition.report;
     }
     if (fullest == nullptr) return;
-    lines.push_back(cat("a group of an ordered bucket in partition ", fullest->fullest_group_partition,
-                        " has reached ", fullest->fullest_group_percent,
+    const std::string& bucket = fullest->fullest_group_bucket;
+    const std::string& group = fullest->fullest_group;
+    lines.push_back(cat(group.empty() ? "a group" : cat("group ", group), " of ",
+                        bucket.empty() ? "an ordered bucket" : cat("bucket '", bucket, "'"), " in partition ",
+                        fullest->fullest_group_partition, " has reached ", fullest->fullest_group_percent,
                         "% of its size limit; add a month or a number to the group's name"));
+    if (!bucket.empty() && group.empty()) lines.back() += cat(", which is in the log of ", fullest->node);
   }
 
   // The highest estimate counts, because its member is the first to refuse writes.

@@ -281,6 +281,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     Node::Settings node_settings = settings(options);
     security_.add_to(node_settings, options);
     node_settings.resp_strict_select = options.resp_strict_select;
+    node_settings.http_idle_timeout = options.http_idle_timeout;
     node_settings.recent_warnings = [this] { return log_.lines(); };
     node_ = std::make_unique<Node>(environment(options), std::move(node_settings));
     session_ = std::make_unique<Session>(random_.next(), runtime_, *node_);
@@ -625,6 +626,9 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
   if (Status status = check_overload_options(options.overload); !status.ok()) return status;
+  if (options.http_idle_timeout < std::chrono::seconds(1) ||
+      options.http_idle_timeout > std::chrono::hours(24))
+    return invalid_argument("--http-idle-timeout (Options::http_idle_timeout) must be between 1s and 24h");
   if (Status status = check_security_options(options); !status.ok()) return status;
   if (Status status = BrowserGuard::check_host_names(options.http_hosts); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;

@@ -12,6 +12,7 @@
 #include "node/data_plane/life_metrics.h"
 #include "node/doors/resp/sentinel/candidates.h"
 #include "node/membership/older_forwarders.h"
+#include "node/monitoring/serving.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
 
@@ -27,18 +28,15 @@ bool is_served_in_handover(const ClientRequest& request) {
   return traits_of(request).served_by == ServedBy::kCoordinator || holds_body<ClientRouting>(request.body);
 }
 
-// `member` is nullptr while the store is closed.
-SentinelCandidates candidates_of_site(const ClusterMember* member, const Address& own_address,
-                                      bool is_ready) {
-  if (member == nullptr) return sentinel_candidates(own_address, is_ready, {}, {});
-  const RingDescription& ring = member->ring().description();
-  const Member* self = ring.find_member(member->self());
+std::vector<const PeerState*> others_of_site(const ClusterMember& member) {
+  const RingDescription& ring = member.ring().description();
+  const Member* self = ring.find_member(member.self());
   std::vector<const PeerState*> others;
   for (const Member& other : ring.members) {
-    if (self == nullptr || &other == self || other.site != self->site) continue;
-    if (const PeerState* state = member->states().find(other.node)) others.push_back(state);
+    if (self != nullptr && &other != self && other.site == self->site)
+      others.push_back(member.states().find(other.node));
   }
-  return sentinel_candidates(own_address, is_ready, others, member->view());
+  return others;
 }
 
 std::string address_or_none(const Address& address) { return address.empty() ? "none" : address; }
@@ -90,6 +88,7 @@ Ports::Parts Node::port_parts() {
           .gatekeeper = security_.access().gatekeeper(),
           .welcome = [this] { return welcome(); },
           .http_hosts = settings_.http_hosts,
+          .http_idle_timeout = settings_.http_idle_timeout,
           .resp = {.ring = [this] { return ring(); },
                    .token = settings_.life.token,
                    .node_name = identity_.name,
@@ -99,10 +98,20 @@ Ports::Parts Node::port_parts() {
                    .slow_log = &slow_log_,
                    .strict_select = settings_.resp_strict_select,
                    .own_address = [this] { return settings_.resp_address; },
-                   .sentinel_candidates =
+                   .sentinel_view =
                        [this] {
-                         return candidates_of_site(member(), settings_.resp_address, why_not_ready().empty());
-                       }},
+                         if (member_ == nullptr) return SentinelView();
+                         return sentinel_view(others_of_site(*member_), member_->view(),
+                                              settings_.resp_address, why_not_ready().empty(),
+                                              !why_cut_off(life_->ring_view()).empty());
+                       },
+                   .why_clients_should_leave = [this] { return why_clients_should_leave(); },
+                   .estimate_size =
+                       [this](const BucketDescription& bucket) {
+                         const BucketCensus::Size size = monitor_.usage().estimate_of_one_copy(bucket);
+                         return RespKeyspace{size.keys, size.expiring_keys};
+                       },
+                   .counts = &resp_counts_},
           .reception = *this,
           .guard = security_.guard(),
           .links = link_callbacks()};
@@ -293,7 +302,8 @@ ClusterMember::Callbacks Node::member_callbacks() {
           .on_fenced = [this](const Status& why) { on_fenced(why); },
           .on_left = [this](const Status& why) { on_left(why); },
           .on_removed = [this](NodeId node, const Status& why) { ports_.peer_door().refuse(node, why); },
-          .resp_address = [this] { return why_not_ready().empty() ? settings_.resp_address : Address(); }};
+          .resp_address =
+              [this] { return why_clients_should_leave().empty() ? settings_.resp_address : Address(); }};
 }
 
 // By the latest ring that those it has reached hold: a plan may have changed it while this node was away.
@@ -469,7 +479,10 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
   admit(counted.ticket, caller, std::move(request), counted);
 }
 
-bool Node::holds_back(uint64_t connection) const { return gate_->queue().holds_back(connection); }
+bool Node::holds_back(uint64_t connection) const { return gate_->holds_back(connection); }
+void Node::drop_reads_of(const Caller& caller, uint64_t connection) {
+  gate_->drop_reads_of(caller, connection);
+}
 bool Node::is_crowded() const { return gate_->queue().is_crowded(); }
 
 void Node::admit(const RequestTicket& ticket, const Caller& caller, ClientRequest&& request,
@@ -531,6 +544,7 @@ Metrics Node::metrics() const {
   add_engine_metrics(*life_, metrics);
   member_->add_to(metrics);
   traffic_->add_to(metrics);
+  resp_counts_.add_to(metrics);
   add_lasting_metrics(metrics);
   return metrics;
 }
@@ -563,6 +577,7 @@ Monitor::Sources Node::monitor_sources() {
           .add_host_metrics =
               [this](Metrics& metrics) {
                 security_.access().add_to(metrics);
+                resp_counts_.add_to(metrics);
                 if (settings_.add_host_metrics) settings_.add_host_metrics(metrics);
               },
           .read_store =
@@ -665,6 +680,11 @@ std::string Node::why_not_ready() const {
   if (life_->disk_fitness() != Fitness::kDiskHangs || life_->ring_view().is_passed_over(identity_.node))
     return "";
   return cat("the disk of ", identity_.name, " hangs: check it, and ask another node");
+}
+
+std::string Node::why_clients_should_leave() const {
+  const std::string why = why_not_ready();
+  return why.empty() ? why_cut_off(life_->ring_view()) : why;
 }
 
 Status Node::refusal_for_clients() const {

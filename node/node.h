@@ -22,6 +22,7 @@
 #include "node/disk_space_watch.h"
 #include "node/doors/request_counts.h"
 #include "node/doors/request_service.h"
+#include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/scripts/resp_programs.h"
 #include "node/membership/cluster_member.h"
 #include "node/monitoring/monitor.h"
@@ -65,6 +66,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void submit(const Caller& caller, ClientRequest request, Done done) override;
   void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
   void end_waits_of(uint64_t connection, const Status& why) override;
+  void drop_reads_of(const Caller& caller, uint64_t connection) override;
   bool holds_back(uint64_t connection) const override;
   bool is_crowded() const override;
   Boot latest_boot() const override { return next_boot_; }
@@ -113,6 +115,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::string why_not_serving() const;
   // Empty while the node takes requests of clients.
   std::string why_not_ready() const;
+  std::string why_clients_should_leave() const;
   Status refusal_for_clients() const;
   std::unique_ptr<AdmissionGate> make_gate();
   bool takes(const ClientRequest& request) const;
@@ -146,6 +149,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Identity identity_;
   RequestCounts request_counts_;
   SlowLog slow_log_{clock_, environment_.log, settings_.slow_after};
+  RespCounts resp_counts_;
   RespPrograms programs_{clock_, environment_.random};
   NodeSecurity security_;
   Ports ports_;

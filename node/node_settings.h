@@ -62,6 +62,7 @@ struct NodeSettings {
   size_t admission_places_min = 64;  // Only the simulator changes it.
   Address resp_address = {};         // as advertised
   bool resp_strict_select = false;   // as in Options
+  Duration http_idle_timeout = std::chrono::seconds(60);
 };
 
 }  // namespace ringkv

@@ -23,7 +23,7 @@ Ports::Ports(const Environment& environment, Parts parts)
                               .service = parts.service,
                               .budget = doors_.budget(),
                               .gatekeeper = parts.gatekeeper};
-  auto http = std::make_unique<HttpDoor>(node, parts.http_hosts, parts.resp.ring);
+  auto http = std::make_unique<HttpDoor>(node, parts.http_hosts, parts.resp.ring, parts.http_idle_timeout);
   http_routes_ = &http->routes();
   add(kClientListener, std::make_unique<ClientDoor>(node, std::move(parts.welcome)));
   add(kHttpListener, std::move(http));

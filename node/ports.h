@@ -38,6 +38,7 @@ class Ports {
     const Gatekeeper& gatekeeper;
     std::function<Result<Welcome>()> welcome;  // answers the greeting on the client port
     std::vector<std::string> http_hosts;
+    Duration http_idle_timeout;
     RespSettings resp;
     PeerReception& reception;
     const PeerGuard& guard;

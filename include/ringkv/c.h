@@ -168,6 +168,8 @@ ringkv_code_t ringkv_options_set_resp_address(ringkv_options_t* options, const c
 ringkv_code_t ringkv_options_set_resp_cross_key(ringkv_options_t* options, int cross_key);
 ringkv_code_t ringkv_options_set_advertised_resp_address(ringkv_options_t* options, const char* address);
 ringkv_code_t ringkv_options_set_resp_strict_select(ringkv_options_t* options, int strict);
+/* The HTTP port closes a connection that has been idle for this long. The default is 60 s. */
+ringkv_code_t ringkv_options_set_http_idle_timeout(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);

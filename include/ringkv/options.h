@@ -54,8 +54,8 @@ struct Options {
   Durability durability = Durability::kSynced;
   uint64_t memory_bytes = uint64_t{256} << 20;  // block cache, write buffers and caches of records together
 
-  // Below this much free disk puts are refused by name. Zero means 5 % of the disk, but at least the write
-  // buffers (48 MiB with the default memory_bytes, 384 MiB at most), and at most 1 GiB or half of the disk.
+  // Below this much free disk puts are refused by name. Zero means 5 % of the disk, or more of a small one.
+  // That is at most 1 GiB with the default memory_bytes, and up to 8 GiB with more.
   uint64_t disk_reserve_bytes = 0;
 
   // What this node keeps for each node that can't be reached; past it the gap is closed when that node
@@ -181,6 +181,9 @@ struct Options {
   std::string advertised_resp_address = {};
   // Refuses a SELECT of a bucket's name from a client that would forget it at a reconnect (docs/redis.md).
   bool resp_strict_select = false;
+
+  // The HTTP port closes a connection that has been idle for this long. It is between 1 s and 24 hours.
+  std::chrono::milliseconds http_idle_timeout{60'000};
 };
 
 }  // namespace ringkv

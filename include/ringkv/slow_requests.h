@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,14 +13,15 @@
 namespace ringkv {
 
 struct SlowRequest {
-  uint64_t id = 0;             // It grows with each entry of a node, until the node's process ends.
-  uint64_t time_ms = 0;        // when the request ended, since 1970 by the node's clock
-  std::string node = {};       // the member that the client asked; only together() fills it in
-  std::string port = {};       // "client", "http", "resp" or "embedded"
-  std::string client = {};     // the token's name, else the IP address, else "embedded"
-  std::string token = {};      // its name, or empty
-  std::string address = {};    // the client's HOST:PORT, or empty
-  std::string operation = {};  // "get", "put", "delete", "update", "import" or "scan"
+  uint64_t id = 0;           // It grows with each entry of a node, until the node's process ends.
+  uint64_t time_ms = 0;      // when the request ended, since 1970 by the node's clock
+  std::string node = {};     // the member that the client asked; only together() fills it in
+  std::string port = {};     // "client", "http", "resp" or "embedded"
+  std::string client = {};   // the token's name, else the IP address, else "embedded"
+  std::string token = {};    // its name, or empty
+  std::string address = {};  // the client's HOST:PORT, or empty
+  std::string operation =
+      {};  // "get", "put", "delete", "update", "import", "scan", or a refused Redis command
   std::string bucket = {};
   std::string key = {};     // the first 64 bytes of the key, or of a scan's prefix
   bool key_hidden = false;  // `key` is empty, because the caller may not read the bucket.
@@ -61,6 +63,7 @@ struct SlowRequestsOfAll {
 struct SlowSelection {
   size_t limit = 1000;
   bool only_failed = false;
+  std::optional<std::string> bucket = {};  // If this is set, only that bucket's requests are listed.
 };
 
 SlowRequestsOfAll together(const Asked<SlowReport>& asked, const SlowSelection& selection = {});

@@ -16,7 +16,7 @@ namespace ringkv {
 namespace {
 
 constexpr size_t kBytesOfOnePlace = size_t{16} << 10;
-constexpr size_t kPlacesOfScan = 16;
+constexpr size_t kPlacesOfLargeRequest = 16;
 constexpr size_t kWaitingOverheadBytes = size_t{2} << 10;
 constexpr size_t kSpareEntriesMax = 1024;
 constexpr int kRoundTripsOfRequest = 3;
@@ -26,21 +26,34 @@ constexpr int kDelaysToFinish = 4;
 constexpr Duration kStuckAfter = std::chrono::seconds(1);
 constexpr Duration kGateLookPause = std::chrono::milliseconds(250);
 
-std::string_view without_port(std::string_view address) { return address.substr(0, address.rfind(':')); }
+// No request takes more than half of the smallest window. The last term keeps the values that run at once
+// within the coordinator's memory.
+size_t places_for(size_t bytes, size_t keys = 1) {
+  return std::min(std::max(keys, 1 + bytes / kBytesOfOnePlace), kPlacesOfLargeRequest) +
+         std::min(bytes >> 20, kPlacesOfLargeRequest);
+}
 
-// The writes of leases form a party of their own, so that a flood of their own program can't make it lose its
-// locks.
+// What a lock needs is queued apart from the other requests of its party or connection. A flood of its own
+// program could otherwise make it lose its lease.
+enum class QueueClass : uint8_t { kOrdinary, kForLocks };
+
+uint64_t queue_of(uint64_t party_or_connection, QueueClass queue_class) {
+  return party_or_connection << 1 | static_cast<uint64_t>(queue_class);
+}
+
 FairQueue::PartyId party_of(const Caller& caller, const ClientPut* put) {
   if (planted(Plant::kAdmitInArrivalOrder)) return 0;
   const uint64_t token = caller.principal.token;
-  const uint64_t party = token != 0 ? token : std::hash<std::string_view>()(without_port(caller.from));
-  return put != nullptr && put->if_revision && (put->ttl_ms || put->is_delete()) ? ~party : party;
+  const bool writes_lease = put != nullptr && put->if_revision && (put->ttl_ms || put->is_delete());
+  return queue_of(token != 0 ? token : std::hash<std::string_view>()(host_of_caller(caller.from)),
+                  writes_lease ? QueueClass::kForLocks : QueueClass::kOrdinary);
 }
 
 // An HTTP request names no connection, but its caller's address has the port.
-uint64_t connection_of(const Caller& caller, const Requester& requester) {
+uint64_t connection_of(const Caller& caller, uint64_t connection, QueueClass queue_class) {
   if (planted(Plant::kAdmitInArrivalOrder)) return 0;
-  return requester.door != kNoListener ? requester.connection : std::hash<std::string>()(caller.from);
+  return queue_of(caller.door == kHttpListener.id ? std::hash<std::string>()(caller.from) : connection,
+                  queue_class);
 }
 
 bool is_consistent_get(const ClientRequest& request, const Coordinator* coordinator) {
@@ -48,12 +61,6 @@ bool is_consistent_get(const ClientRequest& request, const Coordinator* coordina
   if (get == nullptr || coordinator == nullptr) return false;
   const BucketDescription* bucket = coordinator->view().ring().description().find_bucket(get->bucket);
   return bucket != nullptr && bucket->is_consistent();
-}
-
-// Nearly every request has the same caller and bucket as an earlier one, and comparing is cheaper than
-// copying.
-void set_text(std::string& text, std::string_view value) {
-  if (text != value) text = value;
 }
 
 }  // namespace
@@ -74,28 +81,26 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
   tracked.arrived_at = ticket.arrived_at;
   tracked.waited = {};
   tracked.stage = Stage::kNotStarted;
-  tracked.door = caller.door;
-  tracked.token = caller.principal.token;
-  set_text(tracked.token_name, tracked.token == 0 ? std::string_view() : caller.principal.name);
-  set_text(tracked.address, caller.from);
   const auto describe = [&](const auto& body, std::string_view operation, std::string_view key,
                             size_t bytes) {
-    tracked.operation = operation;
-    set_text(tracked.bucket, std::string_view(body.bucket).substr(0, kStoredBucketBytesMax));
-    tracked.key = key.substr(0, FinishedRequest::kNameBytesMax);
+    tracked.note.set(caller, operation, body.bucket, key);
     tracked.bytes = bytes;
-    tracked.weight = 1 + bytes / kBytesOfOnePlace;
+    tracked.weight = places_for(bytes);
     tracked.delay = settings_.queue_delay + kRoundTripsOfRequest * round_trip_for(body.bucket, body.scope);
   };
   if (put != nullptr) {
     describe(*put, put->traits().name, put->key, put->bucket.size() + bytes_of(*put) + put->seen.size());
-    if (put->is_atomic()) tracked.weight = std::max(tracked.weight, atomic_entries(*put).size());
+    if (put->is_atomic()) {
+      const std::vector<EncodedEntry> entries = atomic_entries(*put);
+      tracked.weight = places_for(tracked.bytes, entries.size());
+      tracked.note.set_entries(entries);
+    }
   } else if (const auto* get = std::get_if<ClientGet>(&request.body)) {
     describe(*get, "get", get->key, get->bucket.size() + get->key.size() + get->seen.size());
   } else {
     const auto& scan = std::get<ClientScan>(request.body);
     describe(scan, "scan", scan.prefix, bytes_of(scan));
-    tracked.weight = kPlacesOfScan;
+    tracked.weight = kPlacesOfLargeRequest;
   }
   return tracked;
 }
@@ -130,14 +135,16 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
   }
   ++delayed_;
   if (!request.arrived_at) request.arrived_at = now;
-  FairQueue::Entry entry{ticket.admission, tracked.party, connection_of(caller, requester),
+  FairQueue::Entry entry{ticket.admission, tracked.party,
+                         connection_of(caller, requester.connection, QueueClass::kOrdinary),
                          tracked.bytes + kWaitingOverheadBytes};
   if (requester.door != kRespListener.id) {
     const Duration needed = tracked.delay + (kDelaysToFinish - 1) * settings_.queue_delay;
     const Duration left = std::max(Duration(), *request.arrived_at + request.timeout - now);
     entry.refused_at = now + std::clamp(left - needed, left / 4, left / 2);
     // A lock reads its key after a failed renewal, and must not wait behind its connection's writes.
-    if (is_consistent_get(request, parts_.coordinator())) entry.connection = ~entry.connection;
+    if (is_consistent_get(request, parts_.coordinator()))
+      entry.connection = connection_of(caller, requester.connection, QueueClass::kForLocks);
   }
   queue_.add(entry);
   tracked.waiting = std::make_unique<Waiting>(Waiting{entry, caller, std::move(request), requester});
@@ -206,24 +213,36 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
 }
 
 void AdmissionGate::log(const Tracked& tracked, const ClientReply& reply, Time now) {
-  RequestTiming timing = reply.timing;
-  timing.queue = tracked.waited;
-  const Coordinator* coordinator = timing.last_owner ? parts_.coordinator() : nullptr;
-  const std::string last_owner = coordinator == nullptr ? "" : coordinator->view().name_of(timing.last_owner);
-  const std::string_view host = tracked.address.empty() ? "embedded" : without_port(tracked.address);
-  parts_.slow_log.add({.door = tracked.door,
-                       .token = tracked.token,
-                       .token_name = tracked.token_name,
-                       .address = tracked.address,
-                       .party = tracked.token != 0 ? tracked.token_name : host,
-                       .operation = tracked.operation,
-                       .bucket = tracked.bucket,
-                       .key = tracked.key,
-                       .bytes = tracked.bytes + value_bytes_of(reply) + reply.outcome.size(),
-                       .code = reply.status.code(),
-                       .total = now - tracked.arrived_at,
-                       .timing = timing,
-                       .last_owner = last_owner});
+  const Coordinator* coordinator = reply.timing.last_owner ? parts_.coordinator() : nullptr;
+  const std::string last_owner =
+      coordinator == nullptr ? "" : coordinator->view().name_of(reply.timing.last_owner);
+  FinishedRequest finished = tracked.note.finished_with(reply.status);
+  finished.bytes = tracked.bytes + value_bytes_of(reply) + reply.outcome.size();
+  finished.total = now - tracked.arrived_at;
+  finished.timing = reply.timing;
+  finished.timing.queue = tracked.waited;
+  finished.last_owner = last_owner;
+  parts_.slow_log.add(finished);
+}
+
+void AdmissionGate::drop_reads_of(const Caller& caller, uint64_t connection) {
+  if (queue_.size() == 0) return;
+  const bool was_advancing = std::exchange(is_advancing_, true);
+  for (const QueueClass queue_class : {QueueClass::kOrdinary, QueueClass::kForLocks}) {
+    for (const Number number :
+         queue_.waiting_of(party_of(caller, nullptr), connection_of(caller, connection, queue_class))) {
+      const auto found = requests_.find(number);
+      if (found == requests_.end() || std::holds_alternative<ClientPut>(found->second.waiting->request.body))
+        continue;
+      parts_.refuse(end_wait(found->second, parts_.clock.now())->requester,
+                    overloaded("the client left while this read was queued"));
+    }
+  }
+  is_advancing_ = was_advancing;
+}
+
+bool AdmissionGate::holds_back(uint64_t connection) const {
+  return queue_.holds_back(queue_of(connection, QueueClass::kOrdinary));
 }
 
 void AdmissionGate::on_tick(Time now) {
@@ -232,7 +251,8 @@ void AdmissionGate::on_tick(Time now) {
   if (coordinator != nullptr && !planted(Plant::kAdmitCountsFrozen)) {
     const Forwards::Backlog stalled =
         coordinator->stalled_forwards(now, kDelaysToFinish * settings_.queue_delay);
-    forwarded_to_stalled_ = stalled.writes + stalled.bytes / kBytesOfOnePlace;
+    if (stalled.writes > 0)
+      forwarded_to_stalled_ = stalled.writes * places_for(stalled.bytes / stalled.writes);
   }
   if (now >= next_look_at_) {
     next_look_at_ = now + kGateLookPause;

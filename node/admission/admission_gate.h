@@ -18,6 +18,7 @@
 #include "base/statistics/metrics.h"
 #include "node/admission/admission_window.h"
 #include "node/admission/fair_queue.h"
+#include "node/slow/request_note.h"
 #include "node/slow/slow_log.h"
 
 namespace ringkv {
@@ -48,6 +49,10 @@ class AdmissionGate {
   // Returns how long the request has waited here.
   Duration on_answered(const RequestTicket& ticket, const ClientReply& reply);
 
+  // These two are as in RequestService.
+  void drop_reads_of(const Caller& caller, uint64_t connection);
+  bool holds_back(uint64_t connection) const;
+
   void on_tick(Time now);
   // Refuses the waiting requests, and forgets the running ones.
   void fail_all(const Status& why);
@@ -73,15 +78,7 @@ class AdmissionGate {
     Duration waited{};
     Stage stage = Stage::kNotStarted;
     std::unique_ptr<Waiting> waiting;
-
-    // The remaining fields are for the log of slow requests.
-    ListenerId door = kNoListener;
-    uint64_t token = 0;
-    std::string token_name;
-    std::string address;
-    std::string_view operation;
-    std::string bucket;
-    std::string key;
+    RequestNote note;
     size_t bytes = 0;
   };
   using Table = std::unordered_map<Number, Tracked>;

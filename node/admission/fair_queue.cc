@@ -72,6 +72,15 @@ std::optional<FairQueue::Number> FairQueue::take_turn(bool has_free_place) {
   return next->second;
 }
 
+std::vector<FairQueue::Number> FairQueue::waiting_of(PartyId party, uint64_t connection) const {
+  std::vector<Number> numbers;
+  if (is_idle(party)) return numbers;
+  const auto& waiting = parties_.at(party).waiting;
+  for (auto at = waiting.lower_bound({connection, 0}); at != waiting.end() && at->first == connection; ++at)
+    numbers.push_back(at->second);
+  return numbers;
+}
+
 std::optional<FairQueue::Number> FairQueue::overdue(Time now) const {
   if (refusals_.empty() || refusals_.begin()->first > now) return std::nullopt;
   return refusals_.begin()->second;

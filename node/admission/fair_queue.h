@@ -11,6 +11,7 @@
 #include <tuple>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "base/time.h"
 
@@ -46,6 +47,7 @@ class FairQueue {
   // If the queue is too large, this returns a new request of the party with the longest queue.
   std::optional<Number> surplus() const;
 
+  std::vector<Number> waiting_of(PartyId party, uint64_t connection) const;
   size_t size() const { return size_; }
   // Returns true if the party has neither running nor waiting requests.
   bool is_idle(PartyId party) const { return !parties_.contains(party); }

@@ -154,6 +154,10 @@ ringkv_code_t ringkv_options_set_queue_delay(ringkv_options_t* options, uint64_t
   return set(options, __func__, [&](auto& to) { to.overload.queue_delay = duration_from(ms); });
 }
 
+ringkv_code_t ringkv_options_set_http_idle_timeout(ringkv_options_t* options, uint64_t ms) {
+  return set(options, __func__, [&](auto& to) { to.http_idle_timeout = duration_from(ms); });
+}
+
 ringkv_code_t ringkv_options_set_slow_after(ringkv_options_t* options, uint64_t ms) {
   return set(options, __func__, [&](auto& to) { to.overload.slow_after = duration_from(ms); });
 }

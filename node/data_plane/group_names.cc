@@ -7,12 +7,12 @@
 namespace ringkv {
 
 void GroupNames::on_tick(const RingView& view, EngineJobs& jobs, Time now) {
-  constexpr size_t kNamesMax = 1024;
   if (now < due_at_) return;
   due_at_ = now + kInterval;
   const FullLeaf fullest = fullest_own_leaf(view, store_, limits_);
   if (fullest.percent == 0) return known_.clear();
-  if (known_.size() >= kNamesMax) known_.clear();
+  if (now >= forget_at_) known_.clear();
+  if (known_.empty()) forget_at_ = now + kKeptFor;
   if (!known_.try_emplace(fullest.leaf).second) return;
   const auto name = std::make_shared<GroupName>();
   jobs.run(

@@ -1,5 +1,5 @@
 // Finds the name of the node's fullest group, for the log and for the health check. The store counts only by
-// Merkle leaf, so this class reads the leaf once.
+// Merkle leaf, so this class reads the leaf once an hour.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -16,6 +16,7 @@ namespace ringkv {
 class GroupNames {
  public:
   static constexpr std::chrono::seconds kInterval{5};
+  static constexpr std::chrono::hours kKeptFor{1};
 
   GroupNames(Log& log, const RecordStore& store, const LeafLimits& limits)
       : log_(log), store_(store), limits_(limits) {}
@@ -29,6 +30,7 @@ class GroupNames {
   const LeafLimits limits_;
 
   Time due_at_ = Time::min();
+  Time forget_at_ = Time::min();
   GroupsByLeaf known_;  // A name is empty while its leaf is read, and if none was found.
 };
 

@@ -255,8 +255,10 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   if (known != by_client_.end() && known->second == id) by_client_.erase(known);
   budget_.remove(id);
   end_upload(connection->second.upload);
+  const Caller caller = connection->second.caller;
   connections_.erase(connection);
   --statistics_.connections_now;
+  service_.drop_reads_of(caller, id);
   service_.end_waits_of(id, unavailable("the client's connection was closed"));
 }
 

@@ -1,6 +1,7 @@
 #include "node/monitoring/bucket_census.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <memory>
 #include <optional>
@@ -74,6 +75,13 @@ std::vector<CensusPlan::Range> sampled_leaves(const LeafTable& leaves,
   return ranges;
 }
 
+// Returns the estimate less three standard deviations. They are taken on the scale of square roots, as for a
+// Poisson count, so one or two hits prove nothing.
+double lower_confidence_bound(double estimate, double variance) {
+  const double root = std::max(0.0, 1 - 1.5 * std::sqrt(variance) / estimate);
+  return estimate * root * root;
+}
+
 class CensusWalk {
  public:
   CensusWalk(const CensusPlan& plan, uint64_t now_ms) : plan_(plan), now_ms_(now_ms), left_(plan.bounds) {}
@@ -111,6 +119,7 @@ class CensusWalk {
     uint64_t tombstones_left = plan_.is_sample ? 1 + plan_.bounds.records / kTombstonesShare : left_.records;
     Tally tally;
     // A leaf that was chosen several times is read piece by piece, so its first records don't stand for all.
+    const bool is_first_piece = !next_keys_.contains(range.lower);
     std::string& next_key = next_keys_[range.lower];
     const std::string from = next_key.empty() ? range.lower : next_key;
     std::unique_ptr<Cursor> cursor = engine.seek(Family::kData, from, range.upper);
@@ -137,9 +146,21 @@ class CensusWalk {
     const double weight = plan_.is_sample && tally.all.keys > 0 ? 1 / part_of_store(tally.all, plan_) : 1;
     const auto add = [weight](const BucketCensus::Size& size, BucketCensus::Size& sum) {
       sum.keys += size.keys * weight;
+      sum.expiring_keys += size.expiring_keys * weight;
       sum.bytes += size.bytes * weight;
     };
-    for (const auto& [bucket, size] : tally.live) add(size, census_.sizes[bucket]);
+    for (const auto& [bucket, size] : tally.live) {
+      add(size, census_.sizes[bucket]);
+      BucketCensus::Evidence& evidence = census_.evidence[bucket];
+      if (is_first_piece) evidence.bytes_read += size.bytes;
+      if (!plan_.is_sample) continue;
+      const double bytes = size.bytes * weight;
+      double& of_leaf = bytes_by_leaf_[{range.lower, bucket}];
+      evidence.sample_variance += bytes * bytes;
+      evidence.group_squares += 2 * of_leaf * bytes;  // The piece's own square is in the variance.
+      of_leaf += bytes;
+    }
+    ++pieces_;
     add(tally.all, all_);
     return cursor->status();
   }
@@ -154,23 +175,36 @@ class CensusWalk {
     tally.all.keys += 1;
     tally.all.bytes += bytes;
     bool has_live_value = false;
+    bool expires = true;
     for (const Version& version : record->versions) {
       if (!is_live(version, now_ms_)) continue;
       has_live_value = true;
+      expires = expires && version.expires_at_ms != 0;
       if (version.expires_at_ms != 0)
         census_.first_expiry_ms = std::min(census_.first_expiry_ms, version.expires_at_ms);
     }
     if (!has_live_value) return true;
     BucketCensus::Size& size = tally.live[std::string(parts->bucket)];
     size.keys += 1;
+    if (expires) size.expiring_keys += 1;
     size.bytes += bytes;
+    if (plan_.is_sample) return true;
+    if (std::exchange(token_, parts->token) != parts->token) bytes_of_token_ = 0;
+    census_.evidence[std::string(parts->bucket)].group_squares += (2 * bytes_of_token_ + bytes) * bytes;
+    bytes_of_token_ += bytes;
     return true;
   }
 
   void scale_to_totals() {
     for (auto& [bucket, size] : census_.sizes) {
       size.keys *= static_cast<double>(plan_.records) / all_.keys;
-      if (all_.bytes > 0) size.bytes *= static_cast<double>(plan_.bytes) / all_.bytes;
+      size.expiring_keys *= static_cast<double>(plan_.records) / all_.keys;
+      const double scale = all_.bytes > 0 ? static_cast<double>(plan_.bytes) / all_.bytes : 1;
+      BucketCensus::Evidence& evidence = census_.evidence[bucket];
+      evidence.sample_variance =
+          std::max(0.0, evidence.sample_variance - size.bytes * size.bytes / pieces_) * scale * scale;
+      evidence.group_squares *= scale * scale;
+      size.bytes *= scale;
     }
   }
 
@@ -179,10 +213,24 @@ class CensusWalk {
   CensusBounds left_;
   BucketCensus census_;
   BucketCensus::Size all_;
-  std::map<std::string, std::string> next_keys_;  // by the lower end of a range
+  std::map<std::string, std::string> next_keys_;                         // by the lower end of a range
+  std::map<std::pair<std::string, std::string>, double> bytes_by_leaf_;  // by that end and the bucket
+  double pieces_ = 0;
+  Token token_ = 0;  // of the last live record
+  double bytes_of_token_ = 0;
 };
 
 }  // namespace
+
+double BucketCensus::bytes_at_least(const std::string& bucket, double share) const {
+  const auto size = sizes.find(bucket);
+  if (size == sizes.end() || size->second.bytes <= 0) return 0;
+  const double bytes = size->second.bytes;
+  const Evidence& known = evidence.at(bucket);
+  const double here = std::max(known.bytes_read, lower_confidence_bound(bytes, known.sample_variance));
+  return std::max(
+      here, lower_confidence_bound(bytes, known.sample_variance + (1 - share) * known.group_squares) / share);
+}
 
 CensusPlan plan_census(const LeafTable& leaves, const std::vector<Partition>& partitions,
                        CensusBounds bounds) {

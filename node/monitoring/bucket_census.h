@@ -42,9 +42,22 @@ struct BucketCensus {
   struct Size {
     double keys = 0;
     double bytes = 0;
+    double expiring_keys = 0;
   };
 
-  std::map<std::string, Size, std::less<>> sizes;  // by the bucket's stored name
+  // These sums tell how far an estimate of a bucket's bytes can be trusted.
+  struct Evidence {
+    double bytes_read = 0;  // No record counts twice.
+    double sample_variance = 0;
+    double group_squares = 0;  // The bytes of a group lie on a node together or not at all.
+  };
+
+  // Returns the bytes that one copy of the bucket has almost certainly. `share` is the share of all
+  // partitions that were counted. The result is exact if the census has read all records of all partitions.
+  double bytes_at_least(const std::string& bucket, double share) const;
+
+  std::map<std::string, Size, std::less<>> sizes;         // by the bucket's stored name
+  std::map<std::string, Evidence, std::less<>> evidence;  // has the same keys
   bool is_estimate = false;
   uint64_t first_expiry_ms = std::numeric_limits<uint64_t>::max();  // of the live values that were read
 };

@@ -142,14 +142,16 @@ std::optional<BucketSizes> BucketUsage::review_limits(const NodeSight& node) {
 }
 
 uint64_t BucketUsage::bytes_of_one_copy(const BucketDescription& bucket) const {
-  return last_ && last_->share > 0 ? static_cast<uint64_t>(size_of(bucket).bytes / last_->share) : 0;
+  if (!last_ || last_->share <= 0) return 0;
+  return static_cast<uint64_t>(std::round(last_->census.bytes_at_least(bucket.stored_name(), last_->share)));
 }
 
 BucketCensus::Size BucketUsage::size_of(const BucketDescription& bucket) const {
   if (!last_) return {};
   const auto found = last_->census.sizes.find(bucket.stored_name());
   if (found == last_->census.sizes.end()) return {};
-  return {std::round(found->second.keys), std::round(found->second.bytes)};
+  return {std::round(found->second.keys), std::round(found->second.bytes),
+          std::round(found->second.expiring_keys)};
 }
 
 void BucketUsage::add_metrics(const NodeSight& node, Metrics& metrics) {
@@ -207,6 +209,13 @@ void BucketUsage::add_statistics(const Life& life, Metrics& metrics) {
       add(bucket_statistic(bucket.name, kBucketRateNames.at(figure)), requests_.rates(slot).at(figure),
           "A recent rate.");
   }
+}
+
+BucketCensus::Size BucketUsage::estimate_of_one_copy(const BucketDescription& bucket) {
+  wanted_until_ = clock_.now() + kInterestLasts;
+  if (!last_ || last_->share == 0) return {};
+  const BucketCensus::Size size = size_of(bucket);
+  return {size.keys / last_->share, size.bytes / last_->share, size.expiring_keys / last_->share};
 }
 
 bool has_usage(const Statistics& statistics) { return statistics.contains(kCensusTaken); }

@@ -47,9 +47,10 @@ class BucketUsage {
   // serves.
   std::optional<BucketSizes> review_limits(const NodeSight& node);
 
-  // Both functions report the last census, and ask for a new one.
+  // These functions report the last census, and ask for a new one.
   void add_metrics(const NodeSight& node, Metrics& metrics);
   void add_statistics(const Life& life, Metrics& metrics);
+  BucketCensus::Size estimate_of_one_copy(const BucketDescription& bucket);
 
  private:
   struct Counted {

@@ -10,6 +10,7 @@
 #include "client/api/json/json_document.h"
 #include "node/monitoring/history_routes.h"
 #include "node/monitoring/prometheus_text.h"
+#include "node/monitoring/serving.h"
 
 namespace ringkv {
 namespace {
@@ -52,7 +53,7 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
   routes.add({.method = "GET",
               .path = "/readyz",
               .role = Role::kNone,
-              .parameters = {"quorum", "caught_up"},
+              .parameters = {"quorum", "caught_up", "serving"},
               .handle = [this](const HttpCallPtr& call) { serve_readiness(call); },
               .is_probe = true});
   routes.add({.method = "GET",
@@ -92,8 +93,14 @@ void Monitor::on_tick(Time now) {
 void Monitor::serve_readiness(const HttpCallPtr& call) {
   const bool wants_quorum = call->parameters.flag("quorum");
   const bool wants_caught_up = call->parameters.flag("caught_up");
+  const bool wants_serving = call->parameters.flag("serving");
   if (call->failed(call->parameters.status())) return;
-  const std::vector<std::string> reasons = why_not_ready(wants_caught_up);
+  std::vector<std::string> reasons = why_not_ready(wants_caught_up);
+  if (reasons.empty() && wants_serving) {
+    const RingView& view = sources_.node().life->ring_view();
+    if (const Status site = check_serves_local_buckets(view); !site.ok()) reasons.push_back(site.message());
+    if (std::string why = why_cut_off(view); !why.empty()) reasons.push_back(std::move(why));
+  }
   if (!reasons.empty() || !wants_quorum) return call->respond(readiness_response(reasons));
   // A probe has no role, and learns only the reasons from the status.
   call->caller = report_gatherer();

@@ -41,6 +41,7 @@ class Monitor {
 
   void on_tick(Time now);
   MetricsPage& page() { return page_; }
+  BucketUsage& usage() { return usage_; }
 
   Metrics metrics();
   // Adds the figures by bucket and by member to those of `kvctl stats`. The node must be serving.

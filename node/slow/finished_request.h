@@ -24,7 +24,7 @@ struct FinishedRequest {
   std::string_view token_name = {};
   std::string_view address = {};    // HOST:PORT, or empty
   std::string_view party = {};      // the token's name, else the IP address, else "embedded"
-  std::string_view operation = {};  // get, put, delete, update, import or scan
+  std::string_view operation = {};  // get, put, delete, update, import, scan, or a refused Redis command
   std::string_view bucket = {};
   std::string_view key = {};  // or a scan's prefix
   size_t bytes = 0;

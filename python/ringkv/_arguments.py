@@ -23,7 +23,7 @@ Conflict = Literal["siblings", "lww", "consistent"]  # The C API takes these nam
 _CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer), "scope": get_args(Scope)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
               "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime", "wait",
-              "queue_delay", "slow_after"}
+              "queue_delay", "slow_after", "http_idle_timeout"}
 _PATHS = {"tls_cert", "tls_key", "tls_ca", "audit_file", "credentials_file", "data_directory", "cluster_secret_file"}
 _DURATION_SECONDS_MAX = 100 * 366 * 24 * 3600
 

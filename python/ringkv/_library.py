@@ -28,7 +28,7 @@ _SETTERS: dict[str, dict[type, str]] = {
         c_uint32: "set_bootstrap_expect set_replicas set_partitions",
         c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
                   "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after "
-                  "set_queue_delay set_slow_after "
+                  "set_queue_delay set_slow_after set_http_idle_timeout "
                   "set_tls_lifetime",
         c_double: "set_weight",
         c_char_p: "add_join set_name set_rack set_peer_address set_client_address set_advertised_peer_address "

@@ -63,6 +63,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          auto_remove_after: Duration | None = None,
          queue_delay: Duration | None = None,
          slow_after: Duration | None = None,
+         http_idle_timeout: Duration | None = None,
          tls: bool = False,
          join_token: str | None = None,
          cluster_secret_file: Path | None = None,
@@ -109,7 +110,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         tls_domain=tls_domain, require_tls=require_tls, audit_file=audit_file, audit_data=audit_data,
         resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host, keep_labels=keep_labels,
         advertised_resp_address=advertised_resp_address, resp_strict_select=resp_strict_select,
-        queue_delay=queue_delay, slow_after=slow_after,
+        queue_delay=queue_delay, slow_after=slow_after, http_idle_timeout=http_idle_timeout,
         cluster_secret_file=cluster_secret_file)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)

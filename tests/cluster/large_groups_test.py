@@ -68,6 +68,20 @@ class LargeGroups(unittest.TestCase):
             wait_until(lambda: statistic(node, node, "groups.compacted") == 1, "the compaction")
             self.assertEqual(self.mail(node, "scan", "--prefix", "ada/"), key_of(100_000) + "\n")
 
+    def test_the_warning_names_the_bucket_and_keeps_the_group_from_monitors(self) -> None:
+        shown = r"group 'ada\x0a\x1b' of bucket 'mail'"
+        for tls in (False, True):
+            with self.subTest(tls=tls), Cluster(1, flags=("--replicas", "1"), tls=tls) as cluster:
+                node = cluster["n1"]
+                self.create(node)
+                for number in range(9):
+                    self.mail(node, "--timeout", "60s", "put", f"ada\n\x1b/{number}", "-", stdin=bytes(15 << 20))
+                wait_until(lambda: shown in node.err(), "the log to name the group")
+                wait_until(lambda: b"bucket 'mail'" in node.kvctl("--json", "health").stdout, "the warning")
+                warnings = " ".join(node.json("health")["warnings"])
+                self.assertIn("in the log of n1" if tls else shown, warnings)
+                self.assertEqual("ada" in warnings, not tls)
+
     @unittest.skipUnless(LONG, "for --long")
     def test_a_group_is_named_at_half_of_its_limit_and_refused_above_it(self):
         with Node() as node:

@@ -1,12 +1,13 @@
 """Clients ask more of real nodes than these can serve."""
 import concurrent.futures
+import contextlib
 import http.client
 import json
 import os
 import socket
 import unittest
 
-from processes import DONE, Cluster, Node, keys_seen, load, run, statistic, wait_until
+from processes import DONE, Cluster, Node, keys_seen, load, run, slow, statistic, wait_joined, wait_until
 
 
 def quiet_put(node):
@@ -42,6 +43,44 @@ class Overload(unittest.TestCase):
         with Node(resp=True) as node, concurrent.futures.ThreadPoolExecutor(clients) as pool:
             for replies in pool.map(pipeline, clients * [node], range(clients)):
                 self.assertEqual(replies, {b"+OK\r\n"})
+
+    def test_a_large_put_leaves_room_for_other_requests(self):
+        with Cluster(3, flags=("--partitions", "16")) as cluster, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            node = cluster["n1"]
+            wait_joined(node)
+            self.assertEqual(node.kvctl("put", "small", "v").returncode, DONE)
+            slow(cluster, "n1", milliseconds=300)
+            put = pool.submit(node.kvctl, "put", "large", "-", "--timeout", "60s", stdin=bytes(3 << 19))
+            while not put.done():
+                self.assertLessEqual(statistic(node, node, "admission.running"), 17)
+                node.kvctl("get", "small", "--r", "1")
+            self.assertEqual(put.result().returncode, DONE)
+            self.assertEqual(statistic(node, node, "admission.delayed"), 0)
+
+    def test_queued_reads_end_with_their_connections(self):
+        with Cluster(2, flags=("--partitions", "16"), resp=True, http=True) as cluster:
+            node = cluster["n1"]
+            wait_joined(node)
+            self.assertEqual(node.kvctl("put", "k", "v").returncode, DONE)
+            slow(cluster, "n1", milliseconds=200)
+            for name, port, text in (("resp", node.resp_port, b"KEYS *\r\n"),
+                                     ("http", int(node.url.rpartition(":")[2]),
+                                      b"GET /v1/keys?timeout=60s HTTP/1.1\r\nHost: localhost\r\n\r\n")):
+                with contextlib.ExitStack() as connections:
+                    for _ in range(400):
+                        connections.enter_context(socket.create_connection(("127.0.0.1", port))).sendall(text)
+                    wait_until(lambda: statistic(node, node, "admission.waiting") > 0, "a queue")
+                wait_until(lambda: statistic(node, node, f"{name}.connections") == 0, "the connections to end")
+                self.assertEqual(statistic(node, node, "admission.waiting"), 0)
+
+    def test_the_idle_limit_of_http_connections_can_be_set(self):
+        with Node("--http-idle-timeout", "1s", http=True) as node:
+            with socket.create_connection(("127.0.0.1", int(node.url.rpartition(":")[2])), timeout=40) as idle:
+                self.assertEqual(idle.recv(1), b"")
+            node.end()
+            node.flags = ("--http-idle-timeout", "0s")
+            self.assertEqual(node.refused()[0], 2)
+            self.assertIn("between 1s and 24h", node.err())
 
     def flood(self, port, address_of, *flags):
         """Returns kvbench's figures. The cluster must serve everybody else meanwhile."""

@@ -178,7 +178,7 @@ class FuzzedDoor {
     }
     transport_.unsent = 0;
     while (offer_input() || service_.answer_one()) take_output();
-    pass(2 * HttpConnection::kIdleMax);
+    pass(2 * HttpConnection::kIdleMaxDefault);
     CHECK(door_.connections() == 0);
     CHECK(budget_.upload_bytes() == 0 && budget_.unsent_bytes() == 0);
   }

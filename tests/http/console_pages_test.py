@@ -207,6 +207,9 @@ class Pages(unittest.TestCase):
         self.browser.wait_for_text("#slow-filter", "Only 127.0.0.1")
         self.assertIn("failing", self.browser.texts("#slow-list td"))
         self.assertEqual(self.browser.errors(), [])
+        self.browser.page("click", "#slow-buckets a:text-is('failing')")
+        self.browser.wait_for_text("#slow-filter", "Only bucket failing")
+        self.assertEqual(set(self.browser.texts("#slow-list td:nth-child(5)")), {"failing"})
         self.open("/slow?client=nobody")
         self.browser.wait_for_text("#slow-list", "None to show.")
 

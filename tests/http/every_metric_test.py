@@ -53,7 +53,8 @@ def connect_to(address):
 class EveryMetric(unittest.TestCase):
     def test_it_moves(self):
         stories = (self.members_that_fail, self.a_cut_link, self.a_slow_join, self.a_damaged_disk, self.a_node_with_tls,
-                   self.many_restarts, self.watches, self.registers, self.a_large_bucket, self.a_hanging_disk)
+                   self.many_restarts, self.watches, self.registers, self.a_large_bucket, self.a_hanging_disk,
+                   self.redis_commands)
         self.read_initial_values()
         with concurrent.futures.ThreadPoolExecutor(len(stories)) as pool:
             for story in [pool.submit(story) for story in stories]:
@@ -88,6 +89,12 @@ class EveryMetric(unittest.TestCase):
             return not waiting
 
         wait_until(have_moved, f"{names} to move")
+
+    def redis_commands(self):
+        with Node(http=True, resp=True) as node, connect_to(node.resp_address) as connection:
+            done(node.kvctl("bucket", "create", "db1", "--conflict", "consistent"))
+            connection.sendall(b"NONSENSE\r\nSELECT 1\r\nMSET %s\r\n" % b" ".join(b"%d" % word for word in range(202)))
+            self.see([node], "resp_refused_commands_total{(unknown)}", "resp_non_atomic_commands_total{mset}")
 
     def a_hanging_disk(self):
         node = Node(http=True)

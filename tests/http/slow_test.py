@@ -116,6 +116,22 @@ class Reports(unittest.TestCase):
             self.assertEqual([len(request(node, "GET", f"/v1/slow?client={client}").json["requests"])
                               for client in ("127.0.0.1", "other")], [2, 0])
 
+    def test_a_failed_atomic_write_is_listed_under_the_bucket_and_key_of_its_failed_entry(self):
+        with Node("--slow-after", "1h", http=True) as node:
+            for bucket in "a", "b":
+                self.assertEqual(node.kvctl("bucket", "create", bucket, "--conflict", "consistent").returncode, DONE)
+            request(node, "PUT", "/v1/kv/text?bucket=b", "no number")
+            request(node, "GET", "/v1/kv/plain?r=9")
+            entries = [{"op": "put", "bucket": "a", "key": "first", "value": "v"},
+                       {"op": "update", "bucket": "b", "key": "text", "ops": [{"op": "incr"}]}]
+            answer = request(node, "POST", "/v1/atomic", json.dumps({"ops": entries}),
+                             {"Content-Type": "application/json"})
+            self.assertEqual(answer.json["error"].get("index"), 1, answer)
+            for bucket, keys in ("a", []), ("b", ["text"]), ("", ["plain"]):
+                by_http = request(node, "GET", f"/v1/slow?bucket={bucket}").json
+                for report in node.json("slow", "--bucket", bucket), by_http:
+                    self.assertEqual([entry["key"] for entry in report["requests"]], keys)
+
     def test_the_size_of_a_read_includes_its_answer(self):
         with Node("--slow-after", "0s", http=True) as node:
             request(node, "PUT", "/v1/kv/k", "v" * 5000)

@@ -135,7 +135,8 @@ class OneNode(SentinelTest):
         self.addCleanup(joiner.__exit__)
         wait_until(lambda: "is joining" in joiner.err(), "the join to begin")
         self.assertEqual((ask(joiner, ASK), ask(joiner, "SENTINEL MASTERS")), (None, []))
-        self.assertRegex(ask(joiner, "SENTINEL MASTER ringkv"), "^UNAVAILABLE n1 is joining")
+        for command in "SENTINEL MASTER ringkv", "HELLO 3":
+            self.assertRegex(ask(joiner, command), "^UNAVAILABLE n1 is joining")
 
 
 class WithTls(SentinelTest):
@@ -201,6 +202,7 @@ class SeveralNodes(SentinelTest):
 
     def test_subscribers_hear_of_a_lost_node_only_if_they_may_use_it(self):
         sentinel, lost = self.start(2)
+        self.ctl(sentinel, "bucket", "set", "", "--r", "1", "--w", "1")  # The survivor keeps a quorum.
         chosen = self.wait_agreed([sentinel, lost])
         stays, moves = (SOURCES[chosen.index(node.resp_port)] for node in (sentinel, lost))
         subscribe, message = "SUBSCRIBE +switch-master", switch(lost.resp_port, sentinel.resp_port)

@@ -59,6 +59,17 @@ TEST_F(Sentinel, KeepsTheMasterIfAnotherNodeIsLost) {
   EXPECT_EQ(master(), ring_.node(2).resp_address());
 }
 
+TEST_F(Sentinel, NamesNobodyWithoutAQuorum) {
+  ring_.node(2).freeze(std::chrono::seconds(30));
+  ring_.node(3).freeze(std::chrono::seconds(30));
+  ring_.pass(std::chrono::seconds(25));
+  callers_.emplace_back(ring_, 1, "late");
+  EXPECT_EQ(lines_after({"SENTINEL MASTERS"}, std::chrono::seconds(1)), RespCaller::Lines{"*0"});
+
+  ring_.pass(std::chrono::seconds(30));
+  EXPECT_EQ(lines_after({"SENTINEL MASTERS"}, std::chrono::seconds(1)).at(0), "*1");
+}
+
 TEST_F(Sentinel, TellsASubscriberOnceThatItsMasterHasStopped) {
   EXPECT_EQ(lines_after({"SUBSCRIBE +switch-master"}, std::chrono::seconds(5)),
             (RespCaller::Lines{"*3", "subscribe", "+switch-master", ":1"}));

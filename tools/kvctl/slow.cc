@@ -63,8 +63,9 @@ int run(Session& session, const SlowVerb& verb) {
   for (const std::string& name : first->members) members.push_back({.name = name});
   const Asked<SlowReport> asked = ask_each(members, ask);
   const size_t limit_default = session.target().json ? SlowSelection().limit : kSlowRowsDefault;
-  const SlowRequestsOfAll all =
-      together(asked, {.limit = verb.limit.value_or(limit_default), .only_failed = verb.only_failed});
+  const SlowRequestsOfAll all = together(
+      asked,
+      {.limit = verb.limit.value_or(limit_default), .only_failed = verb.only_failed, .bucket = verb.bucket});
   if (session.target().json) return finish(asked, to_json(all) + '\n');
   return finish(asked, slow_requests_text(all, verb.only_failed) + slow_counts_text("client", all.clients) +
                            slow_counts_text("bucket", all.buckets));

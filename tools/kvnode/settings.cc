@@ -182,6 +182,11 @@ const std::vector<Setting>& all_settings() {
                      "addresses. It refuses other names, which protects against DNS rebinding. In the "
                      "configuration file, this may be a list."},
                     &Options::http_hosts),
+      duration_setting({"http-idle-timeout", "DURATION",
+                        "Close HTTP connections that idle for this long (default: 1m)\n"
+                        "Behind a load balancer, it must be longer than the balancer's own limit. It is "
+                        "between 1s and 24h."},
+                       &Options::http_idle_timeout),
       address_setting({"resp", "HOST:PORT",
                        "Address to listen on for Redis clients (default: none)\n"
                        "Port 0 picks a free port. With --dev and without --client, the default is "
@@ -274,8 +279,9 @@ const std::vector<Setting>& all_settings() {
           [](Settings& settings) -> bool& { return settings.dev; }),
       bytes_setting({"disk-reserve", "BYTES",
                      "Refuse puts below this much free disk space (default: 0, automatic)\n"
-                     "0 means 5 % of the disk, but at least the size of the write buffers (48MiB with the "
-                     "default --memory), and at most 1GiB or half of the disk."},
+                     "0 means 5 % of the disk, but at least 128MiB or an eighth of the disk, and at least "
+                     "the write buffers (48MiB with the default --memory). It is at most half of the disk, "
+                     "and at most 1GiB, or up to 8GiB with more --memory."},
                     &Options::disk_reserve_bytes),
       bytes_setting({"hint-budget", "BYTES",
                      "Space for hints for each unreachable node (default: 256MiB)\n"

@@ -35,6 +35,7 @@ SlowRequestsOfAll together(const Asked<SlowReport>& asked, const SlowSelection& 
   std::vector<std::pair<const SlowRequest*, const std::string*>> chosen;
   for (const auto& answer : asked.answers) {
     for (const SlowRequest& request : answer.report.requests) {
+      if (selection.bucket && request.bucket != *selection.bucket) continue;
       if (request.failed || !selection.only_failed) chosen.emplace_back(&request, &answer.member);
     }
   }

@@ -53,7 +53,7 @@ HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Remote remote)
       login_(shared.node.gatekeeper, shared.node.clock) {
   // The first request is the login.
   const bool must_log_in = shared.node.gatekeeper.mode() == TlsMode::kRequired;
-  enter(State::kIdle, must_log_in || remote_.is_extra ? kHeaderWithin : kIdleMax);
+  enter(State::kIdle, must_log_in || remote_.is_extra ? kHeaderWithin : shared.idle_max);
 }
 
 // The transport moves the rest of its input whenever some is used. Doing that for each request of a long
@@ -206,7 +206,7 @@ size_t HttpConnection::hold_input(size_t bytes) {
   }
   reserve(answered_body_bytes_);
   drops_input_ = true;
-  if (state_ == State::kIdle) enter(State::kDraining, kIdleMax);
+  if (state_ == State::kIdle) enter(State::kDraining, shared_.idle_max);
   return bytes;
 }
 
@@ -241,7 +241,7 @@ void HttpConnection::respond(const HttpResponse& response) {
   write_http_response(response, framing_, node.transport.output(id_));
   const size_t unsent = node.transport.unsent_bytes(id_);
   progress_.on_written(unsent - unsent_before);
-  enter(framing_.keep_alive ? State::kIdle : State::kDraining, kIdleMax);
+  enter(framing_.keep_alive ? State::kIdle : State::kDraining, shared_.idle_max);
   // The transport gives a closed connection only a few seconds, which a large response may exceed.
   if (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax) return end();
   node.budget.on_answered(id_);
@@ -285,7 +285,7 @@ void HttpConnection::check_time(const DoorTick& tick) {
   if (state_ == State::kHeader && tick.now >= deadline_)
     return refuse_and_close(too_slow(cat("the headers did not arrive within ", kHeaderWithin.count(), " s")));
   if (state_ != State::kIdle && state_ != State::kDraining) return;
-  if (is_reading) deadline_ = tick.now + kIdleMax;
+  if (is_reading) deadline_ = tick.now + shared_.idle_max;
   if (tick.now >= deadline_ || (state_ == State::kDraining && unsent <= DoorBudget::kClosingBytesMax)) end();
 }
 
@@ -306,6 +306,7 @@ void HttpConnection::release() {
   held_bytes_ = 0;
   reserve(answered_body_bytes_);
   if (is_waiting_) shared_.node.service.end_waits_of(id_, unavailable("the connection has ended"));
+  if (caller_) shared_.node.service.drop_reads_of(*caller_, id_);
   shared_.on_ended(id_);
 }
 

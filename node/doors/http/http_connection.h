@@ -28,7 +28,7 @@ namespace ringkv {
 class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
  public:
   static constexpr std::chrono::seconds kHeaderWithin{10};
-  static constexpr std::chrono::seconds kIdleMax{60};
+  static constexpr std::chrono::seconds kIdleMaxDefault{60};
 
   // The state that all connections of the port share.
   struct Shared {
@@ -41,6 +41,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
     // still connect.
     size_t waits_max = 0;
     size_t waits = 0;
+    Duration idle_max{};
   };
 
   HttpConnection(Shared& shared, ConnectionId id, Remote remote);

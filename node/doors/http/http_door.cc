@@ -22,10 +22,12 @@
 
 namespace ringkv {
 
-HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts, PresentRing ring)
+HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts, PresentRing ring,
+                   Duration idle_max)
     : shared_{.node = node,
               .guard = BrowserGuard(hosts),
-              .waits_max = node.transport.connections_max(kHttpListener) / 2} {
+              .waits_max = node.transport.connections_max(kHttpListener) / 2,
+              .idle_max = idle_max} {
   shared_.on_ended = [this](ConnectionId connection) {
     shared_.node.budget.remove(connection);
     connections_.erase(connection);

@@ -23,7 +23,7 @@ class HttpDoor final : public RequestDoor {
  public:
   // `hosts` are the host names that the port accepts; see BrowserGuard.
   HttpDoor(const DoorSurroundings& node, const std::vector<std::string>& hosts,
-           PresentRing ring = &no_present_ring);
+           PresentRing ring = &no_present_ring, Duration idle_max = HttpConnection::kIdleMaxDefault);
 
   // The node uses this to add the routes that need its internal state.
   HttpRoutes& routes() { return shared_.routes; }

@@ -90,7 +90,8 @@ void keep_requests_of(const std::string& client, Asked<SlowReport>& asked) {
 
 // This answer depends on the caller's roles too.
 void handle_slow(const HttpCallPtr& call) {
-  SlowSelection selection{.only_failed = call->parameters.flag("failed")};
+  SlowSelection selection{.only_failed = call->parameters.flag("failed"),
+                          .bucket = call->parameters.text("bucket")};
   selection.limit = call->parameters.number("limit", 1, selection.limit).value_or(selection.limit);
   if (call->failed(call->parameters.status())) return;
   ask_node<SlowReport>(
@@ -139,7 +140,7 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
   routes.add({.method = "GET",
               .path = "/v1/slow",
               .role = Role::kNone,
-              .parameters = {"limit", "failed", "client"},
+              .parameters = {"limit", "failed", "client", "bucket"},
               .handle = handle_slow,
               .takes_any_token = true});
   add("/v1/hot", Role::kRead, {"bucket"}, handle_hot);

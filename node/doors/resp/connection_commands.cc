@@ -121,6 +121,10 @@ void on_hello(const RespArguments& arguments, RespSession& session, RespWriter& 
                                 ? check_login_for_hello(session)
                                 : authenticate(session, arguments[user_place], arguments[user_place + 1]);
   if (!error.empty()) return out.error(error);
+  // This node can name no master, and Lettuce asks the next sentinel only if its handshake fails.
+  if (std::string why = session.port.settings.why_not_ready();
+      session.port.settings.ring() == nullptr && !why.empty())
+    return out.error(resp_error(unavailable(std::move(why))));
   if (name != nullptr) session.client_name = *name;
   session.version = static_cast<RespVersion>(*version);
   write_hello(session, out);

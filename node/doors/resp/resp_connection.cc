@@ -257,6 +257,7 @@ void RespConnection::end() {
   if (is_connected()) node().transport.close(session_.id);
   disconnect(State::kEnded);
   on_ended_();
+  if (session_.caller) node().service.drop_reads_of(*session_.caller, session_.id);
 }
 
 void RespConnection::disconnect(State next) {

@@ -52,6 +52,8 @@ class RespConnection {
   // The transport has closed the connection. The writes that were accepted still run, as in Redis.
   void on_hung_up();
   bool is_connected() const { return state_ == State::kOpen || state_ == State::kClosing; }
+  // Accepts no more commands. The connection closes once the accepted ones have their replies.
+  void stop_reading();
   // Closes the connection at once, and starts no more commands.
   void end();
 
@@ -71,7 +73,6 @@ class RespConnection {
   void accept(RespTask task, size_t bytes_behind = 0);
   void count_input();
   void refuse_and_close(const Status& why);
-  void stop_reading();
   bool check_logged_in();
   RespRun* find_run(uint64_t number);
   void advance();

@@ -6,10 +6,12 @@
 #include <variant>
 
 #include "base/environment/listeners.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/doors/resp/atomic/atomic_job.h"
 #include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/command_table.h"
+#include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/resp_errors.h"
 #include "node/doors/resp/scripts/script_commands.h"
 
@@ -47,6 +49,9 @@ RespTask task_of(RespCall call, const RespSession& session, bool is_atomic) {
     call.for_each_key(
         [&](size_t place) { task.keys.push_back(std::hash<std::string>()(call.arguments[place])); });
   }
+  if (task.may_write && !is_atomic &&
+      std::adjacent_find(task.keys.begin(), task.keys.end(), std::not_equal_to()) != task.keys.end())
+    resp_count_not_atomic(session, call.command->name);
   task.job =
       is_atomic ? atomic_job_of(std::move(call), session) : resp_job_of(std::move(call), session.selection);
   return task;
@@ -58,6 +63,10 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   const Result<const RespCommand*> found = resp_command_of(arguments);
   if (!found.ok()) {
     if (is_from_browser(arguments[0])) return {.then = RespTask::Then::kIsBrowser};
+    std::string name(resp_shown(arguments[0]));
+    if (arguments.size() > 1 && find_resp_command(name) != nullptr)
+      name += cat(" ", resp_shown(arguments[1]));
+    resp_count_refused(session_, kRespUnknownCommand, without_tokens(name));
     return refuse(nullptr, resp_error(found.status()));
   }
   const RespCommand& command = **found;
@@ -199,6 +208,7 @@ RespTask RespDispatcher::queue(RespCall call) {
 
 // A refused command aborts the open transaction. A refused EXEC also ends it.
 RespTask RespDispatcher::refuse(const RespCommand* command, std::string_view error) {
+  if (command != nullptr) resp_count_refused(session_, command->name);
   if (command == nullptr || command->name != "exec") {
     if (transaction_) transaction_->abort();
     return error_task(error, command != nullptr && (command->flags & kRespSelects) != 0);

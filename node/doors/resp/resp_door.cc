@@ -12,11 +12,19 @@ void RespDoor::answer(const Requester& requester, const ClientReply& reply) {
 }
 
 void RespDoor::on_tick(const DoorTick& tick) {
-  if (connections_.empty()) return;
-  const SentinelCandidates candidates = known_candidates(port_.settings);
+  // The other sentinels need a few seconds to notice the cut. Until then, they would send the clients back.
+  constexpr uint64_t kCloseAfterTicks = 5;
+  if (port_.settings.own_address().empty() && connections_.empty()) return;
+  const SentinelView site = port_.settings.sentinel_view();
+  ticks_cut_off_ = site.is_cut_off ? ticks_cut_off_ + 1 : 0;
+  const bool sends_away = ticks_cut_off_ == kCloseAfterTicks && !connections_.empty();
+  if (sends_away)
+    port_.node.log.warning(
+        "node", cat("closing the Redis connections, because ", port_.settings.why_clients_should_leave()));
   for (const auto& connection : all_connections()) {
+    if (sends_away) connection->stop_reading();
     connection->check_time(tick);
-    connection->announce_master(candidates);
+    connection->announce_master(site.candidates);
   }
 }
 

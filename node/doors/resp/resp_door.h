@@ -45,6 +45,7 @@ class RespDoor final : public RequestDoor {
   std::vector<std::shared_ptr<RespConnection>> all_connections() const;
 
   RespPort port_;
+  uint64_t ticks_cut_off_ = 0;
   // A connection may end during one of its own methods, so each caller holds a shared_ptr.
   std::map<ConnectionId, std::shared_ptr<RespConnection>> connections_;
 };

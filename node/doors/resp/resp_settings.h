@@ -7,11 +7,18 @@
 
 #include "base/ring/token.h"
 #include "node/doors/present_ring.h"
+#include "node/doors/resp/sentinel/candidates.h"
 
 namespace ringkv {
 
+struct RespCounts;
 class RespPrograms;
 class SlowLog;
+
+struct RespKeyspace {
+  double keys = 0;
+  double expiring_keys = 0;
+};
 
 struct RespSettings {
   PresentRing ring = &no_present_ring;
@@ -25,9 +32,11 @@ struct RespSettings {
   bool strict_select = false;        // as Options::resp_strict_select
   // Returns the Redis address that this node advertises.
   std::function<std::string()> own_address = [] { return std::string(); };
-  // Returns the Redis addresses of the ready members of this site that can be reached. If there is none, it
-  // returns this node's address.
-  std::function<std::vector<std::string>()> sentinel_candidates = [] { return std::vector<std::string>(); };
+  std::function<SentinelView()> sentinel_view = [] { return SentinelView(); };
+  // Returns an empty text while the node is ready and not cut off.
+  std::function<std::string()> why_clients_should_leave = [] { return std::string(); };
+  std::function<RespKeyspace(const BucketDescription&)> estimate_size = {};
+  RespCounts* counts = nullptr;  // They outlive the port.
 };
 
 }  // namespace ringkv

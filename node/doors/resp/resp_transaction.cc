@@ -9,6 +9,7 @@
 #include "node/doors/resp/atomic/atomic_job.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/key_batch.h"
+#include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/resp_errors.h"
 
 namespace ringkv {
@@ -147,6 +148,7 @@ std::unique_ptr<RespJob> RespTransaction::take_job() {
   };
   if (scope_.is_atomic_write())
     return resp_atomic_job({std::move(calls_), watched, /*is_transaction=*/true, refusal_, key_by_key});
+  if (watched.empty() && !scope_.is_possible()) resp_count_not_atomic(session_, "exec");
   if (watched.empty()) return key_by_key(std::move(calls_));
   auto batch = std::make_unique<KeyBatch>(watched.front());
   for (RespCall& call : calls_) batch->add(std::move(call));

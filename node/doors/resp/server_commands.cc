@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -131,6 +132,24 @@ void on_config_get(const RespArguments& arguments, RespSession&, RespWriter& out
   }
 }
 
+// Redis, too, leaves out empty databases, and reports an avg_ttl of 0 if it has no estimate.
+std::string keyspace_lines(const RespSession& session) {
+  const RespSettings& settings = session.port.settings;
+  std::string lines;
+  if (settings.ring() == nullptr || !settings.estimate_size || !session.caller) return lines;
+  const Principal& principal = session.caller->principal;
+  for (int64_t database = 0; database < kRespDatabases; ++database) {
+    const BucketDescription* bucket = settings.ring()->find_bucket(resp_bucket_of(database));
+    if (bucket == nullptr || (!principal.has(Role::kMonitor) && !principal.has(Role::kRead, bucket->name)))
+      continue;
+    if (const RespKeyspace size = settings.estimate_size(*bucket); size.keys > 0) {
+      lines += cat("db", database, ":keys=", std::llround(size.keys),
+                   ",expires=", std::llround(size.expiring_keys), ",avg_ttl=0\r\n");
+    }
+  }
+  return lines;
+}
+
 void on_info(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const RespPort& port = session.port;
   const RingDescription* ring = port.settings.ring();
@@ -156,6 +175,8 @@ void on_info(const RespArguments& arguments, RespSession& session, RespWriter& o
     if (wants_all || asked.contains(lower_case(name)))
       text += cat(text.empty() ? "" : "\r\n", "# ", name, "\r\n", lines, "\r\n");
   }
+  if (wants_all || asked.contains("keyspace"))
+    text += cat(text.empty() ? "" : "\r\n", "# Keyspace\r\n", keyspace_lines(session));
   out.text(text);
 }
 

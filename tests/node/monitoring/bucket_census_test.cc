@@ -85,6 +85,31 @@ TEST_F(BucketCensusTest, ASampleFindsAFewLargeValuesAmongManySmallOnes) {
   EXPECT_NEAR(sample.sizes["large"].bytes, 1'000'000, 5000);
 }
 
+TEST_F(BucketCensusTest, AFewHitsOfASampleDoNotEnlargeASmallBucket) {
+  for (int i = 0; i < 10'000; ++i) store("large", cat(i));
+  for (int i = 0; i < 200; ++i) store(cat("small", i % 100), cat("s", i));
+  BucketCensus sample = census({.records = 9000});
+  int overestimated = 0;
+  for (int i = 0; i < 100; ++i) {
+    EXPECT_LE(sample.bytes_at_least(cat("small", i), 1), 20) << i;
+    if (sample.sizes[cat("small", i)].bytes > 40) ++overestimated;
+  }
+  EXPECT_GT(overestimated, 0);
+  EXPECT_NEAR(sample.bytes_at_least("large", 1), 100'000, 3000);
+  EXPECT_EQ(census({}).bytes_at_least("small0", 1), 20);
+}
+
+TEST_F(BucketCensusTest, OneGroupSaysNothingAboutThePartitionsOfOtherNodes) {
+  for (int i = 0; i < 3000; ++i) {
+    store("spread", cat(i));
+    store("group", "one");
+  }
+  EXPECT_EQ(census({}).bytes_at_least("group", 0.2), 30'000);
+  EXPECT_NEAR(census({}).bytes_at_least("spread", 0.2), 145'000, 5000);
+  EXPECT_NEAR(census({.records = 4000}).bytes_at_least("group", 0.2), 27'000, 3000);
+  EXPECT_NEAR(census({.records = 4000}).bytes_at_least("spread", 0.2), 135'000, 15'000);
+}
+
 TEST_F(BucketCensusTest, ManyTombstonesHideNoBucket) {
   for (int i = 0; i < 20'000; ++i) store("deleted", cat(i), 1, /*content_bytes=*/0);
   for (int i = 0; i < 800; ++i) store(cat("b", i % 8), cat("group", i % 8));

@@ -244,6 +244,7 @@ struct HotVerb {};
 struct SlowVerb {
   std::optional<uint64_t> limit;
   bool only_failed = false;
+  std::optional<std::string> bucket;
 };
 
 struct HintsVerb {

@@ -129,6 +129,7 @@ void CommandLine::add_slow() {
       app_, "slow",
       "List the latest requests that have failed or were slow\n"
       "It shows where each one spent its time, and the clients and buckets that have the most of them. "
+      "With --bucket, it lists only that bucket's requests. "
       "Without the role monitor, you see only your token's requests. A key is shown only if you may read it.",
       "kvctl slow --failed");
   slow.add_option("--limit", slow_.limit, "List the newest N requests (default: 20, or 1000 with --json)")
@@ -137,6 +138,7 @@ void CommandLine::add_slow() {
   slow.add_flag("--failed", slow_.only_failed, "List only the requests that have failed");
   when_given(slow, [this, &slow]() -> Verb {
     (void)words(slow);
+    if (app_.count("--bucket") > 0) slow_.bucket = target_.bucket;
     return slow_;
   });
 }

@@ -9,6 +9,7 @@
 #include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/atomic/copy_batch.h"
 #include "node/doors/resp/key_batch.h"
+#include "node/doors/resp/resp_counts.h"
 
 namespace ringkv {
 namespace {
@@ -100,8 +101,12 @@ class AtomicJob final : public RespJob {
     if (has_run_ || run.may_have_written() ||
         (!is_too_large && status.reason() != StatusReason::kAtomicUnsupported))
       return status;
-    if (!work_.refusal.ok())
+    const std::string_view command = work_.is_transaction ? "exec" : work_.calls.front().command->name;
+    if (!work_.refusal.ok()) {
+      resp_count_refused(run.session(), command);
       return invalid_argument(cat(work_.refusal.message(), " (", status.message(), ")"));
+    }
+    resp_count_not_atomic(run.session(), command);
     batch_.reset();
     first_.clear();
     key_by_key_ = work_.key_by_key(std::move(work_.calls));

@@ -17,22 +17,20 @@ bool names_loopback(std::string_view address) {
 
 }  // namespace
 
-SentinelCandidates sentinel_candidates(const std::string& own_address, bool is_ready,
-                                       const std::vector<const PeerState*>& others, const ClusterView& view) {
-  SentinelCandidates candidates;
+SentinelView sentinel_view(const std::vector<const PeerState*>& others, const ClusterView& view,
+                           const std::string& own_address, bool is_ready, bool is_cut_off) {
+  SentinelView site{.other_members = others.size(), .is_cut_off = is_cut_off};
   for (const PeerState* state : others) {
-    if (!view.is_reachable(state->node) && !planted(Plant::kNameUnreachableMaster)) continue;
+    if (state == nullptr || state->fitness == Fitness::kStopping || !host_port_from(state->resp_address).ok())
+      continue;
     // A client on another machine would connect to itself.
     if (names_loopback(state->resp_address) && !names_loopback(own_address)) continue;
-    if (state->fitness != Fitness::kStopping && host_port_from(state->resp_address).ok())
-      candidates.push_back(state->resp_address);
+    const bool answers = view.is_reachable(state->node) || planted(Plant::kNameUnreachableMaster);
+    (answers ? site.candidates : site.unreachable).push_back(state->resp_address);
   }
-  if ((is_ready || candidates.empty()) && host_port_from(own_address).ok()) candidates.push_back(own_address);
-  return candidates;
-}
-
-SentinelCandidates known_candidates(const RespSettings& settings) {
-  return settings.ring() == nullptr ? SentinelCandidates() : settings.sentinel_candidates();
+  if (!is_cut_off && (is_ready || site.candidates.empty()) && host_port_from(own_address).ok())
+    site.candidates.push_back(own_address);
+  return site;
 }
 
 SentinelCandidates ranked_for_client(SentinelCandidates candidates, std::string_view client_address) {

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
+#include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/sentinel/candidates.h"
 #include "util/address.h"
 
@@ -23,7 +24,7 @@ constexpr std::string_view kNoSuchMaster = "ERR No such master with that name: t
 // The master comes first. The list is empty if the command names another service.
 SentinelCandidates ranked_candidates(const RespArguments& arguments, const RespSession& session) {
   if (arguments.size() > 2 && arguments[2] != kSentinelService) return {};
-  return ranked_for_client(known_candidates(session.port.settings), session.remote.address);
+  return ranked_for_client(session.port.settings.sentinel_view().candidates, session.remote.address);
 }
 
 SentinelCandidates other_sentinels(SentinelCandidates ranked, const RespSession& session) {
@@ -41,7 +42,13 @@ void write_server(std::string_view candidate, std::vector<std::string> fields, R
 }
 
 void on_master_address(const RespArguments& arguments, RespSession& session, RespWriter& out) {
-  const SentinelCandidates ranked = ranked_candidates(arguments, session);
+  SentinelCandidates ranked = ranked_candidates(arguments, session);
+  // Lettuce, which speaks RESP3, doesn't ask the next sentinel after an empty answer. The guess varies,
+  // because the member may be dead.
+  if (ranked.empty() && arguments[2] == kSentinelService && session.version == RespVersion::k3) {
+    const SentinelCandidates known = session.port.settings.sentinel_view().unreachable;
+    if (!known.empty()) ranked = {known[session.port.node.random.below(known.size())]};
+  }
   if (ranked.empty()) return out.null_array();
   session.subscription.on_asked(ranked);
   const HostPort master = *host_port_from(ranked.front());
@@ -57,12 +64,13 @@ void on_master(const RespArguments& arguments, RespSession& session, RespWriter&
   if (!is_list && arguments[2] != kSentinelService) return out.error(kNoSuchMaster);
   // redis-py asks the next sentinel after an empty list, but not after an error.
   if (ranked.empty() && is_list) return out.array(0);
-  if (ranked.empty()) return out.error(resp_error(unavailable(session.port.settings.why_not_ready())));
+  if (ranked.empty())
+    return out.error(resp_error(unavailable(session.port.settings.why_clients_should_leave())));
   session.subscription.on_asked(ranked);
   if (is_list) out.array(1);
   write_server(ranked.front(),
                {"name", std::string(kSentinelService), "flags", "master", "config-epoch", "0",
-                "num-other-sentinels", std::to_string(other_sentinels(ranked, session).size())},
+                "num-other-sentinels", std::to_string(session.port.settings.sentinel_view().other_members)},
                out);
 }
 
@@ -94,11 +102,13 @@ template <Subscribed kKind>
 void on_subscribe(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const std::span<const std::string> names(arguments.data() + 1, arguments.size() - 1);
   if (!std::all_of(names.begin(), names.end(), names_sentinel_events)) {
+    resp_count_refused(session, lower_case(arguments[0]), arguments[1]);
     return out.error(resp_error(resp_unsupported(
         lower_case(arguments[0]), "ringkv has no publish and subscribe, except for the events of Sentinel")));
   }
   session.subscription.subscribe(kKind, names, out);
-  session.subscription.announce(known_candidates(session.port.settings), session.remote.address, out);
+  session.subscription.announce(session.port.settings.sentinel_view().candidates, session.remote.address,
+                                out);
 }
 
 template <Subscribed kKind>
