@@ -44,6 +44,10 @@ void ClientLink::end() {
 
 void ClientLink::on_sent(Time now) {
   ++unanswered_;
+  expect_answer(now);
+}
+
+void ClientLink::expect_answer(Time now) {
   if (!quiet_since_) quiet_since_ = now;
 }
 

@@ -74,6 +74,8 @@ class ClientLink {
   void on_abandoned();                   // a request whose answer isn't waited for any longer
   size_t under_way() const { return unanswered_ + queue.size(); }  // requests
 
+  // The node owes an answer to something that doesn't count as a request.
+  void expect_answer(Time now);
   // kToBeAsked once for each quiet; the others as long as they hold.
   Quiet listen(Time now);
 

@@ -151,6 +151,7 @@ void ClientWaits::withdraw(Number number, Wait& wait) {
 // Both answers find nobody.
 void ClientWaits::cancel_at_node(const Wait& wait) {
   if (wait.link == nullptr || !wait.link->serving()) return;
+  wait.link->expect_answer(clock_.now());  // Waits that end between two ticks must find a silent node too.
   (void)codec_.encode(ClientRequest{ClientCancelWait{wait.frame}, kRequestTimeoutDefault},
                       ++last_number_ | kFrameMark, 0, wait.link->output());
 }

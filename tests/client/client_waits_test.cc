@@ -38,5 +38,22 @@ TEST_F(ClientWaitsTest, ANodeThatIsBusyReadingWaitsKeepsItsConnection) {
   EXPECT_EQ(held, kWaits);
 }
 
+TEST_F(ClientWaitsTest, WaitsThatAreCancelledBetweenTicksLeaveAHungNode) {
+  pool->connect([](const Status&) {});
+  welcome();
+  const ConnectionId hung = connection();
+
+  for (uint64_t name = 1; name <= 25; ++name) {
+    ClientRequest watch{ClientWatch{.key = "k", .wait_ms = 60'000}, seconds(5)};
+    watch.wait_name.number = name;
+    pool->submit(std::move(watch), [](const ClientReply&) {});
+    submit(ClientCancelWait{name});
+    pass(milliseconds(100));
+  }
+
+  EXPECT_FALSE(transport.open.contains(hung));
+  EXPECT_EQ(pool->node(), "n2:1");
+}
+
 }  // namespace
 }  // namespace ringkv
