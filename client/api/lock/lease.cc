@@ -38,10 +38,13 @@ Status Lease::take(std::optional<milliseconds> wait) {
   const BootTime wait_end = wait ? key_.now() + *wait : BootTime::max();
   while (true) {
     Status status = try_to_take(wait_end);
-    if (key_.is_interrupted()) return lock_wait_cancelled(name_);
+    const bool is_interrupted = key_.is_interrupted();
+    // A write without an answer may still be applied after the release has read the key.
+    if (is_interrupted && (revision_ || !may_own_key_)) return lock_wait_cancelled(name_);
     if (status.ok()) return status;
     const auto overdue = key_.now() - wait_end;
-    if (is_permanent(status) || overdue >= (may_own_key_ ? options_.timeout : milliseconds(0))) {
+    if (is_interrupted || is_permanent(status) ||
+        overdue >= (may_own_key_ ? options_.timeout : milliseconds(0))) {
       if (!may_own_key_) return status;
       return unknown_outcome(cat(lock_subject(name_), "it was not acquired, but it may be blocked for ",
                                  duration_text(options_.lease), " (", status.message(), ")"));

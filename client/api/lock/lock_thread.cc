@@ -96,19 +96,31 @@ void LockThread::run(std::optional<std::chrono::milliseconds> wait) {
   Lease lease(key, name_, options_, new_holder_id());
 
   const Status taken = lease.take(wait);
+  if (!taken.ok()) return abandon(lease, taken);
   state_->change([&](LockFacts& facts) {
     facts.acquisition = taken;
-    if (!taken.ok()) return;
     facts.token = lease.token();
     facts.held_until = lease.held_until();
   });
-  if (!taken.ok() && taken.reason() != StatusReason::kWaitCancelled) return;
-  const bool was_lost = taken.ok() && !keep(lease);
+  const bool was_lost = !keep(lease);
 
   // The holder of a lost lock may still be stopping its work, so the key stays until the release.
   state_->wait_until(BootTime::max(), [](const LockFacts& facts) { return facts.is_release_wanted; });
   state_->change([](LockFacts& facts) { facts.is_giving_back = true; });
   released_ = lease.give_back(was_lost ? std::chrono::milliseconds(0) : options_.timeout);
+}
+
+// Deletes the key that a failed acquisition may have written. Any code but UNKNOWN_OUTCOME says that no key
+// is left, so acquire() returns it only afterwards.
+void LockThread::abandon(Lease& lease, const Status& why) {
+  state_->change([&](LockFacts& facts) {
+    facts.is_giving_back = true;
+    if (why.code() == StatusCode::kUnknownOutcome) facts.acquisition = why;
+  });
+  released_ = lease.give_back(options_.timeout);
+  state_->change([&](LockFacts& facts) {
+    if (!facts.acquisition) facts.acquisition = released_.ok() ? why : released_;
+  });
 }
 
 // Returns true at a release, and false if the lease is lost first.

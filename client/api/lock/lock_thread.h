@@ -32,6 +32,7 @@ class LockThread {
  private:
   Status start(std::optional<std::chrono::milliseconds> wait);
   void run(std::optional<std::chrono::milliseconds> wait);
+  void abandon(Lease& lease, const Status& why);
   bool keep(Lease& lease);
 
   const ProcessMark process_;

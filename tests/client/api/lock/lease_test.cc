@@ -57,12 +57,13 @@ class FakeLeaseKey final : public LeaseKey {
 
   BootTime now() const override { return time; }
   void sleep_until(BootTime end) override { time = std::max(time, end); }
-  bool is_interrupted() const override { return false; }
+  bool is_interrupted() const override { return is_released; }
 
   std::string value;
   uint64_t revision = 0;
   uint64_t last_revision = 100;
   bool is_consistent = true;
+  bool is_released = false;
   Status failure;
   std::deque<Fate> fates;
   BootTime time;
@@ -131,6 +132,13 @@ TEST_F(LeaseSteps, AnAcquisitionThatCannotBeSettledStaysUnknown) {
 
   EXPECT_EQ(lease_.take(0ms).code(), StatusCode::kUnknownOutcome);
   EXPECT_EQ(lease_.token(), 0U);
+}
+
+TEST_F(LeaseSteps, ACancelledAcquisitionWhoseWriteMayStillComeIsUnknown) {
+  key_.fates = {Fate::kDroppedAndUnknown};
+  key_.after_write = [this] { key_.is_released = true; };
+
+  EXPECT_EQ(lease_.take(std::nullopt).code(), StatusCode::kUnknownOutcome);
 }
 
 TEST_F(LeaseSteps, DoesNotBeginWithALateAnswer) {

@@ -9,6 +9,7 @@
 
 #include "base/requests/client_message.h"
 #include "base/requests/revision_context.h"
+#include "tests/client/support/scripted_store.h"
 
 namespace ringkv {
 namespace {
@@ -85,6 +86,25 @@ TEST(Lock, AReleaseDeletesTheKeyOfAnAcquisitionThatWasUnderWay) {
 
   EXPECT_TRUE(released.get().ok());
   EXPECT_EQ(store.deletes, 1);
+}
+
+TEST(Lock, DeletesTheKeyOfAnAcquisitionThatEndedUnknown) {
+  GetResult state{.context = Context(encode_revision_context(0, {}))};
+  ScriptedStore store([&](const ClientRequest& request) -> ClientReply {
+    const auto* put = std::get_if<ClientPut>(&request.body);
+    if (put == nullptr) return {.body = state};
+    state.values.clear();
+    if (put->is_delete()) return {.body = PutReceipt{}};
+    state.values.emplace_back(payload_of(put->change));
+    ++state.revision;
+    return {.status = unknown_outcome("no answer")};
+  });
+  Lock lock(store, "job", {.lease = kLeaseMin, .timeout = 1ms});
+
+  EXPECT_EQ(lock.acquire(0ms).status().code(), StatusCode::kUnknownOutcome);
+
+  EXPECT_TRUE(lock.release().ok());
+  EXPECT_FALSE(state.found());
 }
 
 TEST(Lock, CannotBeAcquiredAfterItsRelease) {
