@@ -83,11 +83,30 @@ enum {
 
 enum { RINGKV_OUTCOME_OK = 0, RINGKV_OUTCOME_FAILED = 1, RINGKV_OUTCOME_UNKNOWN = 2 };
 
-// A reason tells failures with the same code apart. The other numbers of ringkv::StatusReason also occur.
+// A reason tells failures with the same code apart. StatusReason in ringkv/status.h describes each.
 enum {
   RINGKV_REASON_NONE = 0,
-  RINGKV_REASON_OUT_OF_BOUNDS = 19,      // RINGKV_OP_AT_LEAST or RINGKV_OP_AT_MOST is false.
-  RINGKV_REASON_ATOMIC_UNSUPPORTED = 20  // A member is too old for the first atomic write, or is away.
+  RINGKV_REASON_WRONG_TYPE = 1,
+  RINGKV_REASON_NO_SUCH_BUCKET = 2,
+  RINGKV_REASON_UPDATES_UNSUPPORTED = 3,
+  RINGKV_REASON_MEMBER_NOT_PROVED = 4,
+  RINGKV_REASON_JOIN_TOKEN = 5,
+  RINGKV_REASON_STORE_CLOSED = 6,
+  RINGKV_REASON_DIALED_PEER_PORT = 7,
+  RINGKV_REASON_DIALED_HTTP_PORT = 8,
+  RINGKV_REASON_HTTP_LISTEN_FAILED = 9,
+  RINGKV_REASON_RESP_LISTEN_FAILED = 10,
+  RINGKV_REASON_CONNECTION_FAILED = 11,
+  RINGKV_REASON_WAIT_CANCELLED = 12,
+  RINGKV_REASON_CANNOT_PROPOSE = 13,
+  RINGKV_REASON_OTHER_SITE = 14,
+  RINGKV_REASON_OTHER_CLUSTER = 15,
+  RINGKV_REASON_BUCKET_EXISTS = 16,
+  RINGKV_REASON_NODE_STOPPING = 17,
+  RINGKV_REASON_BUCKET_FULL = 18,
+  RINGKV_REASON_OUT_OF_BOUNDS = 19,
+  RINGKV_REASON_ATOMIC_UNSUPPORTED = 20,
+  RINGKV_REASON_ATOMIC_TOO_LARGE = 21
 };
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
@@ -273,7 +292,7 @@ ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options,
 // drops the wait too. Any thread may call this function while another one waits. It affects no other call.
 void ringkv_request_options_cancel(ringkv_request_options_t* options);
 
-// For ringkv_create_bucket, which takes NULL for the defaults. See ringkv::BucketInfo
+// For the calls on buckets, which take NULL for the defaults. See ringkv::BucketInfo
 // (ringkv/admin_reports.h).
 ringkv_bucket_options_t* ringkv_bucket_options_create(void);
 void ringkv_bucket_options_free(ringkv_bucket_options_t* options);
@@ -287,9 +306,13 @@ ringkv_code_t ringkv_bucket_options_set_w(ringkv_bucket_options_t* options, uint
 ringkv_code_t ringkv_bucket_options_set_ttl(ringkv_bucket_options_t* options, uint64_t ms);
 // The default is RINGKV_SCOPE_GLOBAL. A consistent bucket can't be local.
 ringkv_code_t ringkv_bucket_options_set_scope(ringkv_bucket_options_t* options, int scope);
+// A soft limit for one copy of the bucket's keys and values. 0 means none.
+ringkv_code_t ringkv_bucket_options_set_max_bytes(ringkv_bucket_options_t* options, uint64_t bytes);
 // The call also succeeds if the bucket exists with this separator and this conflict rule. It then leaves the
-// bucket's r, w, ttl and scope as they are.
+// bucket's other settings as they are.
 ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok);
+// Like exist_ok, but an existing bucket gets the settings that were set in these options.
+ringkv_code_t ringkv_bucket_options_set_change_existing(ringkv_bucket_options_t* options, int change);
 ringkv_code_t ringkv_bucket_options_set_timeout(ringkv_bucket_options_t* options, uint64_t ms);
 
 // For the waits, which take NULL for the defaults. See ringkv::WaitOptions (ringkv/wait.h).
@@ -417,7 +440,8 @@ ringkv_code_t ringkv_lock(ringkv_store_t* store, const ringkv_request_options_t*
                           size_t name_size, uint64_t lease_ms, const char* owner, ringkv_lock_t** lock,
                           ringkv_error_t** error);
 // It can be called once. The result is RINGKV_CONDITION_FAILED if another holder has the lock after the wait,
-// and RINGKV_CANCELLED if the lock is released meanwhile.
+// and RINGKV_CANCELLED if the lock is released meanwhile. After RINGKV_UNKNOWN_OUTCOME the lock is not held,
+// but it may be blocked for one lease.
 ringkv_code_t ringkv_lock_acquire(ringkv_lock_t* lock, uint64_t wait_ms, ringkv_error_t** error);
 // The fencing token, or 0 before the acquisition.
 uint64_t ringkv_lock_token(const ringkv_lock_t* lock);
@@ -698,6 +722,13 @@ ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan
 // Once this call has succeeded, every member serves the bucket. A client needs the role admin.
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
+// Changes those of r, w, ttl, scope and max_bytes that were set. A number of 0 restores the default. Options
+// with a separator or a conflict rule are refused.
+ringkv_code_t ringkv_change_bucket(ringkv_store_t* store, const char* name,
+                                   const ringkv_bucket_options_t* options, ringkv_error_t** error);
+// Removes a bucket with all its keys, as ringkv::Admin::drop_bucket does. The options give the timeout.
+ringkv_code_t ringkv_drop_bucket(ringkv_store_t* store, const char* name,
+                                 const ringkv_bucket_options_t* options, ringkv_error_t** error);
 
 // ---- Sites. See docs/sites.md, and ringkv::SiteInfo in ringkv/admin_reports.h.
 

@@ -45,7 +45,13 @@ ringkv_error_t error_from(const Status& status) {
 }
 
 void refuse(ringkv_code_t code, std::string message) {
-  throw ringkv_error_t{.code = code, .message = std::move(message)};
+  const StatusReason reason = code == RINGKV_CLOSED ? StatusReason::kStoreClosed : StatusReason::kNone;
+  throw ringkv_error_t{.code = code, .message = std::move(message), .reason = reason};
+}
+
+void refuse_cancelled_wait(std::string message) {
+  throw ringkv_error_t{
+      .code = RINGKV_CANCELLED, .message = std::move(message), .reason = StatusReason::kWaitCancelled};
 }
 
 void require_ok(const Status& status) {

@@ -31,6 +31,7 @@ namespace ringkv::c_api {
 ringkv_error_t error_from(const Status& status);
 
 [[noreturn]] void refuse(ringkv_code_t code, std::string message);
+[[noreturn]] void refuse_cancelled_wait(std::string message = "the wait was cancelled");
 // Throws unless the status is OK.
 void require_ok(const Status& status);
 

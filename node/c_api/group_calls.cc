@@ -27,7 +27,6 @@ using ringkv::c_api::clear_output;
 using ringkv::c_api::guarded;
 using ringkv::c_api::handle_of_entry;
 using ringkv::c_api::or_defaults;
-using ringkv::c_api::refuse;
 using ringkv::c_api::require_answer;
 using ringkv::c_api::required;
 using ringkv::c_api::run_waiting_call;
@@ -55,7 +54,7 @@ ringkv::Mirror::Keys changed_keys(ringkv::Mirror& mirror, const ringkv_request_o
   auto future = call->keys.get_future();
   const auto by_caller = cancellation_of(options);
   const ringkv::c_api::Cancellation::Subscription on_cancel(*by_caller, call);
-  if (by_caller->is_cancelled()) refuse(RINGKV_CANCELLED, "the wait was cancelled");
+  if (by_caller->is_cancelled()) ringkv::c_api::refuse_cancelled_wait();
   const ringkv::WaitHandle wait = mirror.changes(or_defaults(options).for_watch("").wait, [call](auto keys) {
     call->keys.set_value(std::move(keys));
     call->wake();

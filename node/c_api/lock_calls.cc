@@ -52,9 +52,9 @@ ringkv_code_t ringkv_lock_acquire(ringkv_lock_t* lock, uint64_t wait_ms, ringkv_
   return guarded(error, [&] {
     const ringkv::Status status =
         required(lock, "lock").shared->lock().acquire(lock_wait_from(wait_ms)).status();
-    lock->closable->require_open();
+    if (status.code() != ringkv::StatusCode::kUnknownOutcome) lock->closable->require_open();
     if (status.reason() == ringkv::StatusReason::kWaitCancelled)
-      ringkv::c_api::refuse(RINGKV_CANCELLED, status.message());
+      ringkv::c_api::refuse_cancelled_wait(status.message());
     ringkv::c_api::require_ok(status);
   });
 }

@@ -32,7 +32,7 @@ void require_answer(const Status& status, const ClosableStore* store) {
   if (status.code() == StatusCode::kUnknownOutcome) throw error_from(status);
   if (status.code() == StatusCode::kUnavailable && store != nullptr) store->require_open();
   if (status.reason() == StatusReason::kStoreClosed) refuse(RINGKV_CLOSED, status.message());
-  if (status.reason() == StatusReason::kWaitCancelled) refuse(RINGKV_CANCELLED, status.message());
+  if (status.reason() == StatusReason::kWaitCancelled) refuse_cancelled_wait(status.message());
   require_ok(status);
 }
 

@@ -27,7 +27,7 @@ T run_waiting_call(ClosableStore& closable, Cancellation& by_caller, const Start
   const Cancellation::Subscription on_cancel(by_caller, call);
   const auto end_if_unwanted = [&] {
     closable.require_open();
-    if (by_caller.is_cancelled()) refuse(RINGKV_CANCELLED, "the wait was cancelled");
+    if (by_caller.is_cancelled()) refuse_cancelled_wait();
   };
   end_if_unwanted();
 
@@ -41,7 +41,7 @@ T run_waiting_call(ClosableStore& closable, Cancellation& by_caller, const Start
   if (!call->has_result) {
     request.cancel();
     closable.require_open();
-    refuse(RINGKV_CANCELLED, "the wait was cancelled");
+    refuse_cancelled_wait();
   }
   if (!call->result->ok()) end_if_unwanted();
   return value_of(*std::move(call->result));

@@ -16,7 +16,7 @@ ringkv_code_t wait_with(Status (*wait)(Store&, const WaitOptions&), const ringkv
     const ClosableStore& closable = *required(store, "store").closable;
     const auto end_if_unwanted = [&](const auto&...) {
       closable.require_open();
-      if (options != nullptr && options->cancelled) refuse(RINGKV_CANCELLED, "the wait was cancelled");
+      if (options != nullptr && options->cancelled) refuse_cancelled_wait();
     };
     end_if_unwanted();
     // The wait reports its progress on this thread, so an exception from there ends it.

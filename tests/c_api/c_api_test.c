@@ -604,6 +604,19 @@ static void test_locks(ringkv_store_t* store, const char* bucket) {
   REQUIRE(ringkv_lock_token(NULL) == 0 && ringkv_lock_wait_lost(NULL, RINGKV_WAIT_FOR_EVER));
 }
 
+static void test_a_bucket_is_changed_and_dropped(ringkv_store_t* store) {
+  ringkv_bucket_options_t* options = ringkv_bucket_options_create();
+  OK(ringkv_create_bucket(store, "brief", NULL, &error));
+  ringkv_bucket_options_set_ttl(options, 60000);
+  OK(ringkv_change_bucket(store, "brief", options, &error));
+  ringkv_bucket_options_set_conflict(options, "siblings");
+  FAILS(ringkv_change_bucket(store, "brief", options, &error), RINGKV_INVALID_ARGUMENT, "can't be changed");
+  FAILS(ringkv_drop_bucket(store, NULL, NULL, &error), RINGKV_INVALID_ARGUMENT, "name");
+  OK(ringkv_drop_bucket(store, "brief", NULL, &error));
+  OK(ringkv_create_bucket(store, "brief", NULL, &error));
+  ringkv_bucket_options_free(options);
+}
+
 static void test_a_site_is_listed_and_renamed(ringkv_store_t* store) {
   OK(ringkv_rename_site(store, "default", "eu", &error));
   FAILS(ringkv_rename_site(store, "eu", NULL, &error), RINGKV_INVALID_ARGUMENT, "new_name");
@@ -749,6 +762,7 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_transactions(peer, "transactions-of-peer");
   test_locks(client, "locks-of-client");
   test_locks(peer, "locks-of-peer");
+  test_a_bucket_is_changed_and_dropped(client);
   test_a_site_is_listed_and_renamed(client);
   test_scopes(client, "scopes-of-client");
   test_scopes(peer, "scopes-of-peer");
