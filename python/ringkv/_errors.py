@@ -30,10 +30,29 @@ class Code(enum.IntEnum):
 
 
 class Reason(enum.Enum):
-    """A reason tells failures with the same code apart. The numbers are those of ringkv/c.h."""
+    """A reason tells failures with the same code apart. StatusReason in ringkv/status.h describes each."""
 
-    OUT_OF_BOUNDS = 19  # Operation.at_least or at_most is false.
-    ATOMIC_UNSUPPORTED = 20  # A member is too old for the first atomic write, or is away.
+    WRONG_TYPE = 1
+    NO_SUCH_BUCKET = 2
+    UPDATES_UNSUPPORTED = 3
+    MEMBER_NOT_PROVED = 4
+    JOIN_TOKEN = 5
+    STORE_CLOSED = 6
+    DIALED_PEER_PORT = 7
+    DIALED_HTTP_PORT = 8
+    HTTP_LISTEN_FAILED = 9
+    RESP_LISTEN_FAILED = 10
+    CONNECTION_FAILED = 11
+    WAIT_CANCELLED = 12
+    CANNOT_PROPOSE = 13
+    OTHER_SITE = 14
+    OTHER_CLUSTER = 15
+    BUCKET_EXISTS = 16
+    NODE_STOPPING = 17
+    BUCKET_FULL = 18
+    OUT_OF_BOUNDS = 19
+    ATOMIC_UNSUPPORTED = 20
+    ATOMIC_TOO_LARGE = 21
 
 
 class Error(Exception):

@@ -50,7 +50,8 @@ _SETTERS: dict[str, dict[type, str]] = {
         c_char_p: "set_bucket set_operation_id",
     },
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
-    "bucket_options": {c_int: "set_exist_ok set_scope", c_uint32: "set_r set_w", c_uint64: "set_ttl set_timeout",
+    "bucket_options": {c_int: "set_exist_ok set_change_existing set_scope", c_uint32: "set_r set_w",
+                       c_uint64: "set_ttl set_max_bytes set_timeout",
                        c_char_p: "set_conflict"},
     "atomic": {c_int: "set_keep_going", c_uint64: "set_ttl set_if_revision", c_char_p: "set_bucket",
                c_void_p: "set_operations"},
@@ -176,6 +177,8 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "start_mirror_changes": (c_int, *_START, c_void_p, c_void_p, c_void_p),
     "start_scan": (c_int, *_START, c_void_p, c_void_p),
     "create_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
+    "change_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
+    "drop_bucket": (c_int, c_void_p, c_char_p, c_void_p, c_void_p),
     "list_sites": (c_int, c_void_p, *_OUTPUTS),
     "rename_site": (c_int, c_void_p, c_char_p, c_char_p, c_void_p),
     "sites_count": (c_size_t, c_void_p),
@@ -256,9 +259,11 @@ def library_version() -> str:
 def exception_of(error: Handle | int) -> Error:
     code, message = Code(lib.ringkv_error_code(error)), text_of(lib.ringkv_error_message(error))
     if lib.ringkv_error_outcome(error) == OUTCOME_UNKNOWN:
-        return UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
-    failure = (ConditionFailedError(code, message, lib.ringkv_error_revision(error)) if code is Code.CONDITION_FAILED
-               else FailedError(code, message))
+        failure: Error = UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
+    elif code is Code.CONDITION_FAILED:
+        failure = ConditionFailedError(code, message, lib.ringkv_error_revision(error))
+    else:
+        failure = FailedError(code, message)
     index, reason = lib.ringkv_error_index(error), lib.ringkv_error_reason(error)
     failure.index = None if index < 0 else index
     failure.reason = next((known for known in Reason if known.value == reason), None)

@@ -87,7 +87,10 @@ class Operation:
     @classmethod
     def set(cls, value: Bytes, *, ttl: Duration | None = None, keep_ttl: bool = False, if_absent: bool = False,
             if_present: bool = False, get: bool = False) -> Operation:
-        """Replaces the key's value with a string. The number is 1 if it was set. A ttl of 0 means never, as in put."""
+        """Replaces the key's value with a string. The number is 1 if it was set.
+
+        A ttl of 0 means never, even in a bucket with a ttl. Store.put and Put refuse that ttl.
+        """
         if keep_ttl and ttl is not None:
             raise ValueError("give either ttl or keep_ttl")
         expiry = (Expiry.KEEP if keep_ttl else Expiry.DEFAULT, 0)

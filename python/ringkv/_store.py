@@ -99,7 +99,7 @@ class Store(Addresses):
         default is the bucket's scope, which a watch always has.
     durability: "synced" waits for the disk. "buffered" survives a crash of the process, but not a power cut.
     primary: only acknowledgements of the key's owners count, not those of fallback nodes.
-    ttl: the value expires after this duration.
+    ttl: the value expires after this duration, which must be longer than 0.
     if_revision: in a consistent bucket, write only if the key has this revision, or else raise ConditionFailedError.
         0 means that the key must be absent.
     timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
@@ -318,20 +318,35 @@ class Store(Addresses):
 
     def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
-                      scope: Scope | None = None, timeout: Duration | None = None) -> None:
+                      change_existing: bool = False, scope: Scope | None = None, max_bytes: int | None = None,
+                      timeout: Duration | None = None) -> None:
         """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
 
         `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions. It
-        can't have the scope "local".
+        can't have the scope "local". `max_bytes` is a soft limit for one copy of the keys and values.
 
         With `exist_ok`, the call also succeeds if the bucket exists with this separator and this conflict rule. It
-        then leaves the bucket's r, w, ttl and scope as they are.
+        then leaves the bucket's other settings as they are. `change_existing` works like `exist_ok`, but applies the
+        settings that are not None.
 
         The call returns once every member serves the bucket.
         """
         options = options_of("bucket_options", separator=separator, conflict=conflict, r=r, w=w, ttl=ttl,
-                             exist_ok=exist_ok, scope=scope, timeout=timeout)
+                             exist_ok=exist_ok, change_existing=change_existing, scope=scope, max_bytes=max_bytes,
+                             timeout=timeout)
         call(lib.ringkv_create_bucket, self._handle, string_of("name", name), options)
+
+    def change_bucket(self, name: str, *, r: int | None = None, w: int | None = None, ttl: Duration | None = None,
+                      scope: Scope | None = None, max_bytes: int | None = None,
+                      timeout: Duration | None = None) -> None:
+        """Changes the settings that are not None, and 0 restores a default. A client needs the role admin."""
+        options = options_of("bucket_options", r=r, w=w, ttl=ttl, scope=scope, max_bytes=max_bytes, timeout=timeout)
+        call(lib.ringkv_change_bucket, self._handle, string_of("name", name), options)
+
+    def drop_bucket(self, name: str, *, timeout: Duration | None = None) -> None:
+        """Removes a bucket with all its keys. A new bucket of that name is empty. A client needs the role admin."""
+        options = options_of("bucket_options", timeout=timeout)
+        call(lib.ringkv_drop_bucket, self._handle, string_of("name", name), options)
 
     def sites(self) -> list[Site]:
         """Lists the sites in order of name, as one node sees them. A client needs the role monitor."""

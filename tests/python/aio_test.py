@@ -1,12 +1,15 @@
 """ringkv.aio on a peer and on a client. tests/clients has the faults of a cluster."""
 import asyncio
 import gc
+import graphlib
 import inspect
 import os
+import re
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from support import WAIT_S, TestCase, ringkv, wait_until, waits_at
+from support import ROOT, WAIT_S, TestCase, ringkv, wait_until, waits_at
 
 from ringkv import Code, Operation, aio
 
@@ -119,6 +122,7 @@ class OnPeer(TestCase, unittest.IsolatedAsyncioTestCase):
             await asyncio.wait(locks)
             await self.await_waits(0)
 
+    @mock.patch("ringkv.aio._lock._CLEANUP_WAIT_SECONDS", WAIT_S)
     async def test_an_acquisition_that_is_cancelled_at_any_step_leaves_no_key(self):
         lock = self.db.lock("job", **SHOP)
         for steps in range(20):
@@ -129,6 +133,53 @@ class OnPeer(TestCase, unittest.IsolatedAsyncioTestCase):
                 await lock.release()
             await asyncio.wait([task])
             self.assertEqual((lock.held, await self.values("job")), (False, []))
+
+    async def acquire_with_a_held_write(self, lock):
+        """Returns the task, and a future that gives the write its answer. The write has been applied."""
+        put, written, answer = self.db.put, asyncio.Event(), asyncio.Future()
+
+        async def held_put(*arguments, **options):
+            receipt = await put(*arguments, **options)
+            written.set()
+            await answer
+            return receipt
+
+        with mock.patch.object(self.db, "put", held_put):
+            task = asyncio.create_task(lock.acquire())
+            await written.wait()
+        return task, answer
+
+    @mock.patch("ringkv.aio._lock._CLEANUP_WAIT_SECONDS", 0)
+    async def test_a_cancelled_acquisition_is_released_in_the_background_through_a_failure(self):
+        lock, delete = self.db.lock("job", lease=3600, **SHOP), self.db.delete
+        task, answer = await self.acquire_with_a_held_write(lock)
+
+        async def fail_once(*_, **__):
+            self.db.delete = delete
+            raise ringkv.FailedError(Code.UNAVAILABLE, "no majority")
+
+        self.db.delete = fail_once
+        task.cancel()
+        ended, _ = await asyncio.wait([task], timeout=WAIT_S)
+        answer.set_result(None)
+        async with self.db.lock("job", wait=WAIT_S, **SHOP):
+            self.assertEqual(ended, {task})
+
+    async def test_an_interrupted_acquisition_with_an_unknown_write_is_unknown(self):
+        lock = self.db.lock("job", **SHOP)
+        for interrupt in (lock.release, self.db.close):
+            task, answer = await self.acquire_with_a_held_write(lock)
+            answer.set_exception(ringkv.UnknownOutcomeError(Code.UNKNOWN_OUTCOME, "lost"))
+            await interrupt()
+            with self.assertRaises(ringkv.UnknownOutcomeError):
+                await task
+
+    async def test_a_cancelled_wait_for_the_cluster_frees_its_thread(self):
+        asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(1))
+        for wait in (self.db.wait_until_joined, self.db.wait_until_converged, self.db.wait_until_hints_drained):
+            with self.assertRaises(asyncio.TimeoutError):
+                await asyncio.wait_for(wait(members=2, timeout=2 * WAIT_S), 0.02)
+            await asyncio.wait_for(self.db.sites(), WAIT_S)
 
     async def test_a_lock_is_lost_with_its_key(self):
         with self.assertRaises(ringkv.LockLostError):
@@ -173,6 +224,10 @@ class OnClient(OnPeer):
 
 
 class Interface(unittest.TestCase):
+    def test_the_modules_have_no_circular_imports(self):
+        graphlib.TopologicalSorter({path.stem: re.findall(r"from \.(\w+) import", path.read_text())
+                                    for path in (ROOT / "python/ringkv/aio").glob("*.py")}).prepare()
+
     def test_the_calls_and_their_defaults_are_those_of_the_blocking_module(self):
         def calls_of(kind):
             return {name: [(each.name, each.kind, each.default) for each in inspect.signature(call).parameters.values()]

@@ -4,7 +4,8 @@
         await db.put("greeting", b"hello")
 
 `open` and `connect` take the arguments of `ringkv.open` and `ringkv.connect`. They, closing and administration run on a
-thread of the loop's default executor, and go on there after a cancellation. No other call holds a thread.
+thread of the loop's default executor, and all but the waits go on there after a cancellation. No other call holds a
+thread.
 """
 from ._feeds import Feed
 from ._lock import Lock

@@ -4,15 +4,12 @@ from __future__ import annotations
 import asyncio
 import secrets
 import time
-from typing import TYPE_CHECKING
 
 from .._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
 from .._library import text_of
 from .._results import GetResult
 from ._attempts import invalid
-
-if TYPE_CHECKING:
-    from ._store import Store
+from ._requests import Requests
 
 LATE = "the lease was not renewed in time, because the cluster did not answer or the event loop was blocked"
 _PERMANENT = (Code.INVALID_ARGUMENT, Code.TOO_LARGE, Code.FORBIDDEN, Code.NOT_FOUND, Code.CLOSED)
@@ -24,7 +21,7 @@ def now() -> float:
 
 
 class Lease:
-    def __init__(self, store: Store, name: bytes, bucket: str | None, seconds: float, owner: bytes,
+    def __init__(self, store: Requests, name: bytes, bucket: str | None, seconds: float, owner: bytes,
                  timeout: float) -> None:
         self._store, self._name, self._bucket = store, name, bucket
         self._seconds, self._owner, self._timeout = seconds, owner, timeout
@@ -35,6 +32,7 @@ class Lease:
         self._written_at = 0.0  # when the last successful write was sent
         self._revision = 0  # after this holder's last write, or 0 if only a get can tell
         self._may_own_key = False
+        self.has_unknown_write = False  # Such a write may still be applied after give_back() has read the key.
         self._writing: asyncio.Task[None] | None = None
 
     async def take(self, wait: float) -> None:
@@ -45,7 +43,7 @@ class Lease:
             except Error as error:
                 if error.code in _PERMANENT or now() >= end + (self._timeout if self._may_own_key else 0):
                     if self._may_own_key:
-                        raise self._blocked(f"it was not acquired ({error.message})") from None
+                        raise self.blocked(f"it was not acquired ({error.message})") from None
                     raise
                 await self._pause_after(error)
 
@@ -116,7 +114,7 @@ class Lease:
             except Error as error:
                 extra = self._timeout if error.code is Code.CONDITION_FAILED else 0
                 if error.code in _PERMANENT or now() >= deadline + extra:
-                    raise self._blocked(f"its release was not confirmed ({error.code.name})") from None
+                    raise self.blocked(f"its release was not confirmed ({error.code.name})") from None
                 await self._pause_after(error)
 
     async def _read(self) -> GetResult:
@@ -130,9 +128,9 @@ class Lease:
                 receipt = await self._store.put(self._name, value, bucket=self._bucket, ttl=self._seconds,
                                                 if_revision=if_revision, timeout=self._request_timeout())
                 if not receipt.revision:
-                    raise self._blocked("the write's receipt has no revision")
+                    raise self.blocked("the write's receipt has no revision")
             except (UnknownOutcomeError, asyncio.CancelledError):
-                self._may_own_key = True
+                self._may_own_key = self.has_unknown_write = True
                 raise
             self._may_own_key, self._revision, self._written_at = True, receipt.revision, sent_at
 
@@ -152,6 +150,6 @@ class Lease:
     def _refusal(self, why: str, revision: int) -> Error:
         return ConditionFailedError(Code.CONDITION_FAILED, f"{self.subject}: {why}", revision)
 
-    def _blocked(self, why: str) -> Error:
+    def blocked(self, why: str) -> Error:
         return UnknownOutcomeError(Code.UNKNOWN_OUTCOME,
                                    f"{self.subject}: {why}, and it may be blocked for {self._seconds:g} s")

@@ -7,17 +7,25 @@ import functools
 import math
 import os
 import socket
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._arguments import Duration, string_of
-from .._errors import Code, Error, FailedError
+from .._errors import Code, Error, FailedError, Reason
 from .._lock import LockLostError
 from ._attempts import invalid, seconds_of, timeout_of
 from ._lease import LATE, Lease, now
 from ._queue import closed_error
+from ._requests import Requests
 
-if TYPE_CHECKING:
-    from ._store import Store
+_CLEANUP_WAIT_SECONDS = 1  # After this time, a failed acquisition leaves its release to the background.
+
+
+class StoreLocks:
+    """The locks that a store must release when it closes."""
+
+    def __init__(self) -> None:
+        self.active: set[Lock] = set()  # held, or being acquired or released
+        self.is_closing = False
 
 
 class Lock:
@@ -28,7 +36,7 @@ class Lock:
 
     __module__ = "ringkv.aio"
 
-    def __init__(self, store: Store, name: bytes, *, bucket: str | None, lease: Duration | None,
+    def __init__(self, store: Requests, locks: StoreLocks, name: bytes, *, bucket: str | None, lease: Duration | None,
                  wait: Duration | None, owner: str | None, timeout: Duration | None) -> None:
         """Use `Store.lock` to get a lock."""
         seconds = seconds_of("lease", lease, 20)
@@ -37,7 +45,7 @@ class Lock:
             raise invalid("a lock's lease must be between 1 s and 1 h")
         if len(holder) > 256:
             raise invalid("a lock's owner must have at most 256 bytes")
-        self._store, self._wait = store, seconds_of("wait", wait, math.inf)
+        self._locks, self._wait = locks, seconds_of("wait", wait, math.inf)
         self._new_lease = functools.partial(Lease, store, name, bucket, seconds, holder, timeout_of(timeout))
         self._lease = self._new_lease()
         self._work: asyncio.Task[Any] | None = None  # It takes the lease, and a second one keeps it.
@@ -58,46 +66,61 @@ class Lock:
             await self._release_quietly()  # A lost lease may still have the key.
             await self._take(seconds)
         except (Exception, asyncio.CancelledError):
-            await self._release_quietly()
+            if release := self._start_release():
+                await asyncio.wait([release], timeout=_CLEANUP_WAIT_SECONDS)
             raise
         finally:
             self._is_acquiring = False
         return self.token
 
     async def _take(self, wait: float) -> None:
-        if self._store._closing:
+        if self._locks.is_closing:
             raise closed_error()
-        self._store._locks.add(self)
+        self._locks.active.add(self)
         self._lease, self._release = self._new_lease(), None
         self._work = asyncio.create_task(self._lease.take(wait))
         await asyncio.wait([self._work])
-        if self._store._closing:
-            raise closed_error()
-        if self._release:
-            raise FailedError(Code.CANCELLED, f"{self._lease.subject}: it was released before it was acquired")
+        if self._release or self._locks.is_closing:
+            await self.release()  # The acquisition has failed only once its key is gone.
+            raise self._interruption()
         self._work.result()
         self._why_not_held = ""
         self._work = asyncio.create_task(self._keep())
 
+    def _interruption(self) -> Error:
+        why = "it was released before it was acquired"
+        if self._lease.has_unknown_write:
+            return self._lease.blocked(why)
+        if self._locks.is_closing:
+            return closed_error()
+        error = FailedError(Code.CANCELLED, f"{self._lease.subject}: {why}")
+        error.reason = Reason.WAIT_CANCELLED
+        return error
+
     async def _keep(self) -> None:
         self._why_not_held = await self._lease.keep()
-        self._store._locks.discard(self)
+        self._locks.active.discard(self)
 
     async def release(self) -> None:
         """Gives the lock up, even if this call is cancelled. After an error, others may have to wait for the lease."""
+        if release := self._start_release():
+            await asyncio.shield(release)
+
+    def _start_release(self) -> asyncio.Task[None] | None:
         if self._work and not self._release:
             self._work.cancel()
-            self._release = asyncio.create_task(self._give_back(self._work, patiently=self.held))
+            has_run_out = 0 < self._lease.held_until <= now()
+            self._release = asyncio.create_task(self._give_back(self._work, patiently=not has_run_out))
+            self._release.add_done_callback(lambda task: task.cancelled() or task.exception())  # It may go unawaited.
             self._why_not_held = self._why_not_held or "it has been released"
-        if self._release:
-            await asyncio.shield(self._release)
+        return self._release
 
     async def _give_back(self, work: asyncio.Task[Any], *, patiently: bool) -> None:
         try:
             await asyncio.gather(work, return_exceptions=True)
             await self._lease.give_back(patiently=patiently)
         finally:
-            self._store._locks.discard(self)
+            self._locks.active.discard(self)
 
     async def _release_quietly(self) -> None:
         with contextlib.suppress(Error):

@@ -6,16 +6,14 @@ import contextlib
 import functools
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Union
+from typing import Any, Union
 
 from .._arguments import Bytes, Duration
 from .._errors import ConditionFailedError
 from .._modify import DELETE, KEEP, Action, new_value_of
 from .._results import Receipt
 from ._attempts import Attempts, invalid, resolved
-
-if TYPE_CHECKING:
-    from ._store import Store
+from ._requests import Requests
 
 Modifier = Callable[[list[bytes]], Union[Bytes, Action, Awaitable[Union[Bytes, Action]]]]
 _last_in_line: dict[object, asyncio.Future[None]] = {}
@@ -36,7 +34,7 @@ async def _turn(name: object, patience: float) -> AsyncIterator[None]:
             del _last_in_line[name]
 
 
-async def modify(store: Store, key: bytes, function: Modifier, attempts: Attempts, attempts_max: int, *,
+async def modify(store: Requests, key: bytes, function: Modifier, attempts: Attempts, attempts_max: int, *,
                  r: int | None, ttl: Duration | None, **options: Any) -> Receipt:
     async def attempt() -> Receipt | ConditionFailedError:
         """Returns the conflict, so that it differs from an exception of the function."""

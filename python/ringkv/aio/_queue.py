@@ -7,7 +7,7 @@ import dataclasses
 import itertools
 from collections.abc import Callable
 
-from .._errors import Code, FailedError
+from .._errors import Code, FailedError, Reason
 from .._library import Handle, call, exception_of, lib
 from .._store import Store
 
@@ -103,4 +103,6 @@ class Queue:
 
 
 def closed_error() -> FailedError:
-    return FailedError(Code.CLOSED, "the store is closed")
+    error = FailedError(Code.CLOSED, "the store is closed")
+    error.reason = Reason.STORE_CLOSED
+    return error

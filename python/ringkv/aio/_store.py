@@ -7,22 +7,19 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Itera
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from .. import _opening
-from .._arguments import Bytes, Durability, Duration, Key, Scope, bytes_of, key_of, signed_of, string_of
-from .._atomic import Entry, atomic_of, atomic_results_of
+from .._arguments import Bytes, Durability, Duration, Key, Scope, key_of, options_of, signed_of
 from .._errors import Error
-from .._library import lib
-from .._operations import Operation, operations_of
-from .._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of,
-                        update_result_of)
+from .._library import call, lib
+from .._results import GetResult, Receipt, ScanEntry
 from .._scans import ScanRequest
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
 from ._attempts import Attempts, timeout_of
 from ._batch import run_batch
-from ._feeds import Feed, KeyFeed, RangeFeed, walk
-from ._lock import Lock
+from ._feeds import Feed, RangeFeed, walk
+from ._lock import Lock, StoreLocks
 from ._mirror import Mirror
 from ._modify import Modifier, modify
-from ._queue import Queue
+from ._requests import Requests
 from ._transact import Transaction, transact
 
 if TYPE_CHECKING:
@@ -40,7 +37,7 @@ def _on_thread(method: Callable[Concatenate[BlockingStore, P], T]
     return run
 
 
-class Store(Addresses):
+class Store(Requests, Addresses):
     """Has the calls of ringkv.Store, whose help describes them. Any number of tasks of one event loop may use it.
 
     A cancelled wait is dropped at the node too. A cancelled write may still be applied.
@@ -50,42 +47,10 @@ class Store(Addresses):
 
     def __init__(self, blocking: BlockingStore) -> None:
         """Use `ringkv.aio.open` or `ringkv.aio.connect` to get a store."""
-        self._blocking, self._handle = blocking, blocking._handle
-        self._queue = Queue(blocking)
-        self._locks: set[Lock] = set()  # held, or being acquired or released
+        super().__init__(blocking)
+        self._blocking = blocking
+        self._locks = StoreLocks()
         self._closing: asyncio.Task[None] | None = None
-
-    async def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
-                  timeout: Duration | None = None) -> GetResult:
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
-        key = key_of(key)
-        return get_result_of(await self._queue.call("entry", lib.ringkv_start_get, options, key, len(key)))
-
-    async def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
-                     timeout: Duration | None = None) -> bool:
-        """Unlike the blocking call, this one fetches the values."""
-        return (await self.get(key, bucket=bucket, r=r, scope=scope, timeout=timeout)).found
-
-    async def put(self, key: Key, value: Bytes, *, bucket: str | None = None, context: bytes | None = None,
-                  read_first: bool = False, w: int | None = None, durability: Durability | None = None,
-                  primary: bool = False, ttl: Duration | None = None, operation_id: str | None = None,
-                  if_revision: int | None = None, scope: Scope | None = None,
-                  timeout: Duration | None = None) -> Receipt:
-        options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
-                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision, scope=scope,
-                           timeout=timeout)
-        key, value = key_of(key), bytes_of("a value", value)
-        receipt = await self._queue.call("receipt", lib.ringkv_start_put, options, key, len(key), value, len(value))
-        return receipt_of(receipt)
-
-    async def delete(self, key: Key, *, bucket: str | None = None, context: bytes | None = None, w: int | None = None,
-                     durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-                     if_revision: int | None = None, scope: Scope | None = None,
-                     timeout: Duration | None = None) -> Receipt:
-        options = _request(bucket=bucket, context=context, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, if_revision=if_revision, scope=scope, timeout=timeout)
-        key = key_of(key)
-        return receipt_of(await self._queue.call("receipt", lib.ringkv_start_delete, options, key, len(key)))
 
     async def modify(self, key: Key, function: Modifier, *, bucket: str | None = None, r: int | None = None,
                      w: int | None = None, durability: Durability | None = None, primary: bool = False,
@@ -94,31 +59,6 @@ class Store(Addresses):
         """The function may be a coroutine function."""
         return await modify(self, key_of(key), function, Attempts(timeout), signed_of("attempts", attempts), r=r,
                             ttl=ttl, bucket=bucket, w=w, durability=durability, primary=primary, scope=scope)
-
-    async def update(self, key: Key, operations: Iterable[Operation], *, bucket: str | None = None,
-                     keep_going: bool = False, w: int | None = None, durability: Durability | None = None,
-                     primary: bool = False, operation_id: str | None = None, if_revision: int | None = None,
-                     scope: Scope | None = None, timeout: Duration | None = None) -> UpdateResult:
-        options = _request(bucket=bucket, keep_going=keep_going, w=w, durability=durability, primary=primary,
-                           operation_id=operation_id, if_revision=if_revision, scope=scope, timeout=timeout)
-        key = key_of(key)
-        return update_result_of(await self._queue.call("update_result", lib.ringkv_start_update, options, key, len(key),
-                                                       operations_of(operations)))
-
-    async def increment(self, key: Key, amount: int = 1, *, bucket: str | None = None, w: int | None = None,
-                        durability: Durability | None = None, primary: bool = False, operation_id: str | None = None,
-                        if_revision: int | None = None, scope: Scope | None = None,
-                        timeout: Duration | None = None) -> int:
-        updated = await self.update(key, [Operation.increment(amount)], bucket=bucket, w=w, durability=durability,
-                                    primary=primary, operation_id=operation_id, if_revision=if_revision, scope=scope,
-                                    timeout=timeout)
-        return updated.numbers[0]
-
-    async def atomic(self, entries: Iterable[Entry], *, bucket: str | None = None, operation_id: str | None = None,
-                     timeout: Duration | None = None) -> list[Any]:
-        options = _request(bucket=bucket, operation_id=operation_id, timeout=timeout)
-        results = await self._queue.call("results", lib.ringkv_start_atomic_write, options, atomic_of(entries))
-        return atomic_results_of(results)
 
     async def transact(self, function: Callable[[Transaction], Awaitable[T]], *, bucket: str | None = None,
                        timeout: Duration | None = None) -> T:
@@ -165,11 +105,6 @@ class Store(Addresses):
             return RangeFeed(self._queue, self._handle, request, wait)
         return walk(self._queue, request.begin(self._handle, request.options()))
 
-    def watch(self, key: Key, *, bucket: str | None = None, after: str | None = None, wait: Duration | None = None,
-              timeout: Duration | None = None) -> Feed[WatchResult]:
-        cursor = b"" if after is None else string_of("after", after)
-        return KeyFeed(self._queue, self._handle, key_of(key), after=cursor, wait=wait, bucket=bucket, timeout=timeout)
-
     async def mirror(self, prefix: Key, *, bucket: str | None = None, timeout: Duration | None = None) -> Mirror:
         prefix, options = key_of(prefix, "a prefix"), _request(bucket=bucket, timeout=timeout)
         handle = await self._queue.call("mirror", lib.ringkv_start_mirror_open, options, prefix, len(prefix))
@@ -177,18 +112,35 @@ class Store(Addresses):
 
     def lock(self, name: Key, *, bucket: str | None = None, lease: Duration | None = None, wait: Duration | None = None,
              owner: str | None = None, timeout: Duration | None = None) -> Lock:
-        return Lock(self, key_of(name, "a name"), bucket=bucket, lease=lease, wait=wait, owner=owner, timeout=timeout)
+        return Lock(self, self._locks, key_of(name, "a name"), bucket=bucket, lease=lease, wait=wait, owner=owner,
+                    timeout=timeout)
 
     create_bucket = _on_thread(BlockingStore.create_bucket)
+    change_bucket = _on_thread(BlockingStore.change_bucket)
+    drop_bucket = _on_thread(BlockingStore.drop_bucket)
     sites = _on_thread(BlockingStore.sites)
     rename_site = _on_thread(BlockingStore.rename_site)
-    wait_until_joined = _on_thread(BlockingStore.wait_until_joined)
-    wait_until_converged = _on_thread(BlockingStore.wait_until_converged)
-    wait_until_hints_drained = _on_thread(BlockingStore.wait_until_hints_drained)
     create_token = _on_thread(BlockingStore.create_token)
     revoke_token = _on_thread(BlockingStore.revoke_token)
     create_join_token = _on_thread(BlockingStore.create_join_token)
     reload_tls = _on_thread(BlockingStore.reload_tls)
+
+    async def wait_until_joined(self, *, members: int | None = None, member: str | None = None,
+                                timeout: Duration | None = None) -> None:
+        await self._wait(lib.ringkv_wait_until_joined, members=members, member=member, timeout=timeout)
+
+    async def wait_until_converged(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
+        await self._wait(lib.ringkv_wait_until_converged, members=members, timeout=timeout)
+
+    async def wait_until_hints_drained(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
+        await self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
+
+    async def _wait(self, function: Callable[..., int], **values: object) -> None:
+        options = options_of("wait_options", **values)
+        try:
+            await asyncio.to_thread(call, function, self._handle, options)
+        finally:
+            lib.ringkv_wait_options_cancel(options)
 
     async def close(self) -> None:
         """Releases the locks, lets the requests under way finish, and closes the store, even if this call is cancelled.
@@ -196,11 +148,12 @@ class Store(Addresses):
         Waits and later calls raise FailedError with CLOSED.
         """
         self._queue.check_loop()
+        self._locks.is_closing = True
         self._closing = self._closing or asyncio.create_task(self._close())
         await asyncio.shield(self._closing)
 
     async def _close(self) -> None:
-        await asyncio.gather(*(lock.release() for lock in self._locks), return_exceptions=True)
+        await asyncio.gather(*(lock.release() for lock in self._locks.active), return_exceptions=True)
         await self._queue.close()
 
     async def __aenter__(self) -> Store:

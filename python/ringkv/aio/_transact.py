@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Optional, TypeVar
+from typing import Any, Optional, TypeVar
 
 from .._arguments import Key, key_of, milliseconds_of
 from .._atomic import Check, Delete, Entry, Put, Update, add_entry
@@ -13,9 +13,7 @@ from .._operations import Operation
 from .._results import GetResult
 from .._transact import ENDED, Change, Changes
 from ._attempts import TRANSIENT, Attempts, invalid, resolved
-
-if TYPE_CHECKING:
-    from ._store import Store
+from ._requests import Requests
 
 T = TypeVar("T")
 _Name = tuple[Optional[str], bytes]  # a bucket and a key
@@ -44,7 +42,7 @@ class Transaction(Changes):
 
     __module__ = "ringkv.aio"
 
-    def __init__(self, store: Store, bucket: str | None, attempts: Attempts) -> None:
+    def __init__(self, store: Requests, bucket: str | None, attempts: Attempts) -> None:
         self._store, self._bucket, self._attempts = store, bucket, attempts
         self._reads: dict[_Name, GetResult] = {}
         self._changes: dict[_Name, Change] = {}
@@ -128,7 +126,7 @@ class Transaction(Changes):
             raise
 
 
-async def transact(store: Store, function: Callable[[Transaction], Awaitable[T] | T], bucket: str | None,
+async def transact(store: Requests, function: Callable[[Transaction], Awaitable[T] | T], bucket: str | None,
                    attempts: Attempts) -> T:
     while True:
         transaction, left = Transaction(store, bucket, attempts), attempts.left()

@@ -10,6 +10,7 @@ import ringkv.aio
 CONVERSIONS = {**dict.fromkeys("key value prefix start until context field member".split(), bytes.fromhex),
                "if_revision": int, "amount": int,
                "keys": lambda keys: [bytes.fromhex(key) for key in keys],
+               "items": lambda items: [(bytes.fromhex(each["key"]), bytes.fromhex(each["value"])) for each in items],
                "operations": lambda operations: [operation_of(**arguments_of(each)) for each in operations],
                "entries": lambda entries: [entry_of(**arguments_of(each)) for each in entries]}
 
@@ -36,6 +37,8 @@ def entry_of(op, **given):
 
 
 def json_of(value):
+    if isinstance(value, ringkv.Error):
+        return {"error": error_of(value)}
     if isinstance(value, bytes):
         return value.hex()
     if isinstance(value, (list, set, frozenset)):
@@ -68,7 +71,9 @@ class Calls:
     def __init__(self):
         self.db, self.handles, self.requests, self.run_count = None, {}, {}, 0
 
-    async def run(self, call, **request):
+    async def run(self, call, cancel_ms=None, **request):
+        if cancel_ms is not None:
+            asyncio.get_running_loop().call_later(cancel_ms / 1000, asyncio.current_task().cancel)
         return json_of(await (getattr(self, call, None) or getattr(self.db, call))(**arguments_of(request)))
 
     async def connect(self, addresses, token=None, ca_file=None, route=True, **_):
@@ -81,6 +86,12 @@ class Calls:
 
     async def create_bucket(self, ordered_by=None, bucket=None, **options):
         await self.db.create_bucket(separator=ordered_by, **options)
+
+    async def update_bucket(self, bucket=None, **options):
+        await self.db.change_bucket(**options)
+
+    async def drop_bucket(self, bucket=None, **options):
+        await self.db.drop_bucket(**options)
 
     async def increment(self, **options):
         return str(await self.db.increment(**options))
@@ -117,6 +128,9 @@ class Calls:
 
     async def watch(self, handle, **options):
         self.handles[handle] = self.db.watch(**options)
+
+    async def follow(self, handle, **options):
+        self.handles[handle] = self.db.scan(follow=True, **options)
 
     async def next(self, handle, **_):
         try:
