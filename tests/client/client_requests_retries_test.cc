@@ -91,6 +91,7 @@ TEST_F(ClientTranscript, AnotherBootsUnavailableIsRetriedAndNeverEndsAsNothingWr
   break_connection();
   pass(milliseconds(60));
   welcome(kOtherBoot);
+  talking_to = connection();  // After UNAVAILABLE, the client also dials the other node.
   for (int i = 0; i < 4; ++i) {
     const Sent retry = sent_one();
     EXPECT_EQ(retry.put().operation, first.put().operation);
@@ -253,6 +254,7 @@ TEST_F(ClientTranscript, ARepetitionThatTheClientItselfRefusesLeavesTheOutcomeUn
 TEST_F(ClientTranscript, AnUnavailableIsToldAfterAFewTries) {
   pool->connect([](const Status&) {});
   welcome();
+  talking_to = connection();  // After UNAVAILABLE, the client also dials the other node.
   const size_t put = submit_put();
   const Time start = clock.now();
   int asked = 0;
