@@ -63,8 +63,8 @@ class Lock {
   // through outages too, and for ever if `wait` is nothing. It can be called once.
   //
   // CONDITION_FAILED: another holder still had the lock when the wait ended.
-  // UNKNOWN_OUTCOME: the lock is not held, but it may be blocked for one lease. The lock's thread tries to
-  // delete the key for `timeout`, and release() waits for that.
+  // UNKNOWN_OUTCOME: the lock is not held, but it may be blocked for one lease. The lock's thread deletes
+  // the key if it finds it within `timeout`, and release() waits for that.
   // UNAVAILABLE with StatusReason::kWaitCancelled: release() was called, and has left no key.
   Result<uint64_t> acquire(std::optional<std::chrono::milliseconds> wait = std::nullopt);
 

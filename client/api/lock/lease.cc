@@ -40,12 +40,14 @@ Status Lease::take(std::optional<milliseconds> wait) {
     Status status = try_to_take(wait_end);
     const bool is_interrupted = key_.is_interrupted();
     // A write without an answer may still be applied after the release has read the key.
-    if (is_interrupted && (revision_ || !may_own_key_)) return lock_wait_cancelled(name_);
-    if (status.ok()) return status;
+    if (is_interrupted && !has_unknown_write_ && (revision_ || !may_own_key_))
+      return lock_wait_cancelled(name_);
+    if (status.ok() && !is_interrupted) return status;
+    if (status.ok()) status = lock_wait_cancelled(name_);
     const auto overdue = key_.now() - wait_end;
     if (is_interrupted || is_permanent(status) ||
         overdue >= (may_own_key_ ? options_.timeout : milliseconds(0))) {
-      if (!may_own_key_) return status;
+      if (!may_own_key_ && !has_unknown_write_) return status;
       return unknown_outcome(cat(lock_subject(name_), "it was not acquired, but it may be blocked for ",
                                  duration_text(options_.lease), " (", status.message(), ")"));
     }
@@ -179,6 +181,7 @@ Status Lease::write(const std::string& value, uint64_t if_revision) {
                                                       .if_revision = if_revision});
   revision_.reset();
   if (receipt.ok() || receipt.status().code() == StatusCode::kUnknownOutcome) may_own_key_ = true;
+  if (receipt.status().code() == StatusCode::kUnknownOutcome) has_unknown_write_ = true;
   if (!receipt.ok()) return receipt.status();
   if (receipt->revision == 0)
     return unknown_outcome(lock_subject(name_) + "the write's receipt has no revision");

@@ -77,6 +77,7 @@ class Lease {
   BootTime written_at_;  // when the last successful write was sent
   // The key's revision after this holder's last write. Nothing: only a get can tell.
   std::optional<uint64_t> revision_;
+  bool has_unknown_write_ = false;
   bool may_own_key_ =
       false;  // A write was or may have been applied, and no get has shown another state since.
 };

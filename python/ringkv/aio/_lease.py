@@ -42,7 +42,7 @@ class Lease:
                 return await self._try_to_take(end)
             except Error as error:
                 if error.code in _PERMANENT or now() >= end + (self._timeout if self._may_own_key else 0):
-                    if self._may_own_key:
+                    if self._may_own_key or self.has_unknown_write:
                         raise self.blocked(f"it was not acquired ({error.message})") from None
                     raise
                 await self._pause_after(error)

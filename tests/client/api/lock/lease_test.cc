@@ -118,11 +118,11 @@ TEST_F(LeaseSteps, SettlesAnUnknownAcquisitionByWritingAgain) {
   EXPECT_EQ(key_.revision, 102U);
 }
 
-TEST_F(LeaseSteps, AnUnknownAcquisitionThatAnotherHolderWonIsBusy) {
+TEST_F(LeaseSteps, AnUnknownAcquisitionThatAnotherHolderWonStaysUnknown) {
   key_.fates = {Fate::kDroppedAndUnknown};
   key_.after_write = [this] { key_.store("OTHER bob"); };
 
-  EXPECT_EQ(lease_.take(0ms).code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(lease_.take(0ms).code(), StatusCode::kUnknownOutcome);
   EXPECT_EQ(lease_.token(), 0U);
 }
 
