@@ -207,6 +207,9 @@ class Answers(unittest.TestCase):
     def check_changes(self, cluster):
         self.check(201, "POST", "/v1/buckets", json={"name": "b", "conflict": "lww", "r": 1, "w": 2, "ttl": "1h"})
         self.check(200, "PATCH", "/v1/buckets/b", json={"r": 0, "scope": "local"})
+        self.check(201, "POST", "/v1/buckets", json={"name": "dropped"})
+        self.check(200, "DELETE", "/v1/buckets/dropped")
+        self.check(400, "DELETE", "/v1/buckets/")
         self.check(200, "PATCH", "/v1/sites/default", json={"name": "eu"})
         for work in ("repair", "scrub", "purge"):
             self.check(200, "POST", f"/v1/{work}", json={"node": "n2"})

@@ -108,6 +108,12 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
   });
 }
 
+void handle_drop_bucket(const HttpCallPtr& call) {
+  make_change(call, ClientDropBucket{call->tail}, [call] {
+    call->respond({.body = one_line({{"name", call->tail}})});
+  });
+}
+
 }  // namespace
 
 void add_bucket_routes(HttpRoutes& routes) {
@@ -119,6 +125,11 @@ void add_bucket_routes(HttpRoutes& routes) {
   routes.add(admin_route("PATCH", "/v1/buckets/{name}",
                          {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64"},
                          handle_change_bucket));
+  routes.add({.method = "DELETE",
+              .path = "/v1/buckets/{name}",
+              .role = Role::kAdmin,
+              .parameters = {"timeout"},
+              .handle = handle_drop_bucket});
 }
 
 }  // namespace ringkv

@@ -40,6 +40,23 @@ unsigned http_status_of(StatusCode code) {
   return 500;
 }
 
+// The reasons that a caller can act on, beyond those that error_json names itself.
+const char* further_reason_name(StatusReason reason) {
+  if (reason == StatusReason::kNoSuchBucket) return "NO_SUCH_BUCKET";
+  if (reason == StatusReason::kNodeStopping) return "NODE_STOPPING";
+  if (reason == StatusReason::kAtomicUnsupported) return "ATOMIC_UNSUPPORTED";
+  if (reason == StatusReason::kAtomicTooLarge) return "ATOMIC_TOO_LARGE";
+  return nullptr;
+}
+
+std::string http_error_json(const Status& status) {
+  const char* reason = further_reason_name(status.reason());
+  if (reason == nullptr) return error_json(status);
+  Json body = Json::parse(error_json(status));
+  body["error"]["reason"] = reason;
+  return one_line(body);
+}
+
 HttpResponse response_with_error(unsigned http_status, std::string body) {
   HttpResponse response{.status = http_status, .body = std::move(body)};
   if (http_status == 429 || http_status == 503) response.headers.push_back({"Retry-After", "1"});
@@ -49,7 +66,7 @@ HttpResponse response_with_error(unsigned http_status, std::string body) {
 }  // namespace
 
 HttpResponse error_response(const Status& status) {
-  HttpResponse response = response_with_error(http_status_of(status.code()), error_json(status));
+  HttpResponse response = response_with_error(http_status_of(status.code()), http_error_json(status));
   if (status.code() == StatusCode::kConditionFailed && !status.index())
     response.headers.push_back(entity_tag_header(status.revision()));
   return response;

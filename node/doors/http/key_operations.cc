@@ -253,7 +253,7 @@ ClientGet read_settings_of(Parameters& parameters) {
 
 HttpResponse key_error_response(const Status& status) {
   if (status.code() != StatusCode::kNotFound) return error_response(status);
-  const Status invalid = invalid_argument(status.message());
+  const Status invalid = invalid_argument(status.message()).with_reason(status.reason());
   return error_response(status.index() ? invalid.with_index(*status.index()) : invalid);
 }
 

@@ -123,7 +123,7 @@ std::map<std::string, RoleSet> roles_by_route() {
   add(kEveryRole, {"GET /v1/whoami", "GET /v1/slow"});
   add(kAdminRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
                    "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub",
-                   "POST /v1/purge", "PATCH /v1/sites/{name}"});
+                   "POST /v1/purge", "PATCH /v1/sites/{name}", "DELETE /v1/buckets/{name}"});
   return table;
 }
 
