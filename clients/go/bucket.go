@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
+	"strconv"
 	"time"
 )
 
@@ -23,7 +25,9 @@ type BucketConfig struct {
 	Scope     string
 	R, W      int
 	TTL       time.Duration
-	ExistOK   bool // A bucket that exists with this conflict rule and separator is no error.
+	ExistOK   bool // A bucket that exists with this conflict rule and separator is no error, and stays as it is.
+
+	ChangeExisting bool // It is like ExistOK, but the bucket gets the settings that are not zero.
 }
 
 // CreateBucket returns once every member serves the bucket. It needs the role admin.
@@ -41,8 +45,52 @@ func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConf
 	}
 	_, err := s.do(ctx, newRequest(administering, http.MethodPost, "/v1/buckets", nil, &struct{}{}).withJSON(body))
 	var refusal *Error
-	if config.ExistOK && errors.As(err, &refusal) && refusal.Reason == "BUCKET_EXISTS" {
-		return nil
+	if !config.ExistOK && !config.ChangeExisting || !errors.As(err, &refusal) || refusal.Reason != "BUCKET_EXISTS" {
+		return err
 	}
+	if settings := config.settings(); config.ChangeExisting && len(settings) > 0 {
+		return s.ChangeBucket(ctx, name, settings...)
+	}
+	return nil
+}
+
+func (c BucketConfig) settings() (given []Option) {
+	for _, o := range []Option{R(c.R), W(c.W), TTL(c.TTL), Scope(c.Scope)} {
+		if o != R(0) && o != W(0) && o != TTL(0) && o != Scope("") {
+			given = append(given, o)
+		}
+	}
+	return given
+}
+
+// MaxBytes limits the size of a bucket, for ChangeBucket. 0 removes the limit.
+func MaxBytes(limit uint64) Option {
+	if limit == 0 {
+		return Option{"MaxBytes", "max_size", "none"}
+	}
+	return Option{"MaxBytes", "max_size", strconv.FormatUint(limit, 10)}
+}
+
+// ChangeBucket changes the settings that it is given: R, W, TTL, Scope and MaxBytes. Here TTL(0) removes the ttl.
+// It needs the role admin.
+func (s *Store) ChangeBucket(ctx context.Context, name string, settings ...Option) error {
+	body := map[string]any{}
+	for _, o := range settings {
+		if o.name == "Bucket" || !o.isAmong("R W TTL Scope MaxBytes") {
+			return invalid("ChangeBucket does not take the option %q", o.name)
+		}
+		body[o.parameter] = o.value
+	}
+	_, err := s.do(ctx, bucketRequest(http.MethodPatch, name).withJSON(body))
 	return err
+}
+
+// DropBucket removes a bucket with all its keys. It needs the role admin, and a node of release 0.5.0 or later.
+func (s *Store) DropBucket(ctx context.Context, name string) error {
+	_, err := s.do(ctx, bucketRequest(http.MethodDelete, name))
+	return err
+}
+
+func bucketRequest(method, name string) *request {
+	return newRequest(administering, method, "/v1/buckets/"+url.PathEscape(name), nil, &struct{}{})
 }

@@ -10,6 +10,9 @@ import (
 // Any node takes a first try whose id names anyBoot, but no node applies its repetition.
 const anyBoot = "ffffffffffffffff"
 
+// silenceMax is how long a store stays with a node whose callers all give up before it answers.
+const silenceMax = time.Second
+
 // An endpoint is a URL, with what its answers have shown about the node behind it.
 type endpoint struct {
 	url string
@@ -18,6 +21,7 @@ type endpoint struct {
 	boot         string
 	anyBootUntil time.Time // The URL may lead to several nodes.
 	noIDsUntil   time.Time // The node's release is older than 0.4.0.
+	silentSince  time.Time // Callers have given up on all tries that have ended since then. It is zero after an answer.
 }
 
 func newEndpoint(address string, needsTLS bool) (*endpoint, error) {
@@ -57,4 +61,28 @@ func (e *endpoint) learn(a answer) {
 	} else if a.isOldNodesRefusal() {
 		e.noIDsUntil = time.Now().Add(time.Minute)
 	}
+}
+
+// noteSilence records that a caller gave up on an answer, and reports whether the node has been silent for too long.
+// A long poll that was not yet due proves nothing, but it begins a silence, so that the next one doesn't wait.
+func (e *endpoint) noteSilence(due time.Time) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	overdue := time.Since(due)
+	if since := time.Now().Add(-longer(overdue, 0)); e.silentSince.IsZero() || since.Before(e.silentSince) {
+		e.silentSince = since
+	}
+	return overdue >= 0 && time.Since(e.silentSince) >= silenceMax
+}
+
+func (e *endpoint) isSilent() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return !e.silentSince.IsZero()
+}
+
+func (e *endpoint) endSilence() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.silentSince = time.Time{}
 }

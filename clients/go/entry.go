@@ -18,13 +18,17 @@ type Entry struct {
 	Revision    uint64    // Only a consistent bucket has revisions.
 	ExpiresAt   time.Time // It is zero if the key doesn't expire.
 	Unconfirmed bool      // A later get may return an older state.
+	KeyOnly     bool      // The key exists, but a scan with KeysOnly has left its values out.
 }
 
-// Found reports whether the entry has a value.
-func (e Entry) Found() bool { return len(e.Values) > 0 }
+// Found reports whether the key exists.
+func (e Entry) Found() bool { return len(e.Values) > 0 || e.KeyOnly }
 
 // Value returns the only value, or else ErrNotFound or ErrSiblings.
 func (e Entry) Value() ([]byte, error) {
+	if e.KeyOnly {
+		return nil, failure(ErrNotFound, "the scan has left out the value of key %q, because of KeysOnly", e.Key)
+	}
 	switch len(e.Values) {
 	case 0:
 		return nil, failure(ErrNotFound, "key %q was not found", e.Key)

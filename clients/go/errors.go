@@ -53,7 +53,7 @@ type Error struct {
 	Code    Code
 	Outcome Outcome
 	Message string
-	Reason  string // Some codes have one, such as OUT_OF_BOUNDS or BUCKET_FULL.
+	Reason  string // Some codes have one, such as NO_SUCH_BUCKET or BUCKET_FULL.
 	// OperationID names a write of unknown outcome, for the option of the same name. It can be empty if the
 	// node's release is older than 0.4.0.
 	OperationID string `json:"operation_id"`

@@ -6,6 +6,16 @@ import (
 	"net/http"
 )
 
+// KeyBytesMax is the longest key that this client stores. A get must fit the key into an HTTP request's head.
+const KeyBytesMax = 23_000
+
+func checkWritable(key string) *Error {
+	if len(key) <= KeyBytesMax {
+		return nil
+	}
+	return failure(ErrTooLarge, "this client stores keys of at most %d bytes, and this one has %d", KeyBytesMax, len(key))
+}
+
 // Get reads a key. An absent key is no error: its entry has no values.
 func (s *Store) Get(ctx context.Context, key string, opts ...Option) (Entry, error) {
 	if err := checkOptions("Get", opts, "R Scope"); err != nil {
@@ -30,6 +40,9 @@ func (s *Store) get(ctx context.Context, key string, opts options) (entry Entry,
 // Put sets a key's value. Without Replacing or IfRevision, it replaces whatever it finds.
 func (s *Store) Put(ctx context.Context, key string, value []byte, opts ...Option) (Receipt, error) {
 	if err := checkOptions("Put", opts, writeOptions+" Replacing TTL"); err != nil {
+		return Receipt{}, err
+	}
+	if err := checkWritable(key); err != nil {
 		return Receipt{}, err
 	}
 	var receipt Receipt

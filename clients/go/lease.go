@@ -20,6 +20,9 @@ type lease struct {
 	revision  uint64    // It is 0 unless the last write was acknowledged.
 	writtenAt time.Time // The last acknowledged write was sent at this time.
 	mayOwnKey bool
+	unsettled bool // A write had an unknown outcome, so it may be applied even after a get has missed it.
+
+	pending chan error // If the caller gave up during a write, that write owns the fields above until it reports here.
 }
 
 // until also asks the wall clock, because the monotonic clock stops while the machine is suspended.
@@ -32,26 +35,64 @@ func isPermanent(err error) bool {
 // heldUntil leaves the last quarter of the lease as a margin for the nodes' clocks and the holder's reaction.
 func (l *lease) heldUntil() time.Time { return l.writtenAt.Add(l.length * 3 / 4) }
 
+// take reports a definite failure only if none of its writes holds the key or can still get it.
 func (l *lease) take(ctx context.Context, waitEnd time.Time) error {
+	err := l.keepTrying(ctx, waitEnd)
+	if err == nil || l.pending == nil && !l.mayOwnKey && !l.unsettled {
+		return err
+	}
+	ended := make(chan struct{})
+	l.store.abandoned.Store(ended, nil)
+	go func() {
+		defer l.store.abandoned.Delete(ended)
+		defer close(ended)
+		l.abandon()
+	}()
+	return l.blocked("it was not acquired", err).because(ctx.Err())
+}
+
+func (l *lease) keepTrying(ctx context.Context, waitEnd time.Time) error {
 	for {
 		err := l.tryToTake(ctx, waitEnd)
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() != nil {
-			if err := l.giveBack(context.Background(), 0); err != nil {
-				return l.blocked("it was not acquired", err).because(ctx.Err())
-			}
-			return l.store.interruption(ctx)
-		}
 		switch overdue := time.Since(waitEnd); {
-		case !l.mayOwnKey && (isPermanent(err) || isUntrusted(err) || overdue >= 0):
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return l.store.interruption(ctx)
+		case isPermanent(err), overdue >= l.store.config.Timeout, !l.mayOwnKey && (isUntrusted(err) || overdue >= 0):
 			return err
-		case isPermanent(err) || overdue >= l.store.config.Timeout:
-			return l.blocked("it was not acquired", err)
 		}
 		l.pauseAfter(ctx, err)
 	}
+}
+
+// abandon ignores errors, because the caller has been told that the lock may be blocked.
+func (l *lease) abandon() {
+	if l.pending != nil {
+		<-l.pending
+	}
+	patience := shorter(l.store.config.Timeout, l.length)
+	l.giveBack(context.Background(), patience)
+	if l.unsettled {
+		sleep(l.store.closing, patience)
+		l.mayOwnKey = true
+		l.giveBack(context.Background(), 0)
+	}
+}
+
+// claim lets its write go on if ctx ends. A release could overtake a write whose answer nobody awaits.
+func (l *lease) claim(ctx context.Context, ifRevision uint64) error {
+	if ctx.Err() == nil {
+		written := make(chan error, 1)
+		go func() { written <- l.write(context.Background(), l.holderID+" "+l.owner, ifRevision) }()
+		select {
+		case err := <-written:
+			return err
+		case <-ctx.Done():
+			l.pending = written
+		}
+	}
+	return ctx.Err()
 }
 
 func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
@@ -67,10 +108,10 @@ func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
 	if err != nil {
 		return err
 	}
-	if l.store.closing.Load() { // Close may just have released this lock for another goroutine.
+	if l.store.closing.Err() != nil { // Close may just have released this lock for another goroutine.
 		return failure(ErrClosed, "the store is closed")
 	}
-	if err := l.write(ctx, l.holderID+" "+l.owner, state.Revision); errors.Is(err, ErrConditionFailed) {
+	if err := l.claim(ctx, state.Revision); errors.Is(err, ErrConditionFailed) {
 		return l.notHeld("another holder has just taken it")
 	} else if err != nil {
 		return err
@@ -166,6 +207,7 @@ func (l *lease) write(ctx context.Context, value string, ifRevision uint64) erro
 	sentAt := time.Now()
 	receipt, err := l.store.Put(ctx, l.name, []byte(value), l.bucket, TTL(l.length), IfRevision(ifRevision))
 	l.revision, l.mayOwnKey = 0, l.mayOwnKey || !errors.Is(err, ErrFailed)
+	l.unsettled = l.unsettled || errors.Is(err, ErrUnknownOutcome)
 	if err != nil {
 		return err
 	}

@@ -35,8 +35,8 @@ type Lock struct {
 }
 
 // Lock takes a lock, which is a key in a consistent bucket. It waits, through outages too, until ctx or the option
-// Wait ends. ctx has no effect after that. After ErrUnknownOutcome, the lock is not held, but may be blocked for
-// one lease.
+// Wait ends. ctx has no effect after that. After ErrUnknownOutcome, the lock is not held. The store then
+// releases it in the background, and Close waits for that. If that fails, the lock is blocked for one lease.
 func (s *Store) Lock(ctx context.Context, name string, opts ...Option) (*Lock, error) {
 	const forever = 100 * 365 * 24 * time.Hour
 	host, _ := os.Hostname() // The name is only for people.

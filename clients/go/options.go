@@ -33,7 +33,8 @@ func Replacing(context string) Option {
 	return Option{"Replacing", "", context}
 }
 
-// TTL makes the value of a put or Modify expire. 0 means never, and the default is the bucket's ttl.
+// TTL makes the value of a put or Modify expire. It must be positive, and the default is the bucket's ttl.
+// To store a permanent value in a bucket with a ttl, call Update with Set(value).TTL(0).
 func TTL(ttl time.Duration) Option { return Option{"TTL", "ttl", durationText(ttl)} }
 
 // OperationID repeats the write that an Error names, so that it is applied at most once.

@@ -2,7 +2,9 @@ package ringkv
 
 import (
 	"context"
+	"math"
 	"net/http"
+	"time"
 )
 
 // Start limits the scan of a group to this whole key and higher ones.
@@ -20,6 +22,13 @@ func KeysOnly() Option { return Option{"KeysOnly", "values", false} }
 // PageSize is the most keys that a scan fetches at once. The default is 1,000.
 func PageSize(keys int) Option { return Option{"PageSize", "limit", keys} }
 
+// Limit ends a scan after so many keys.
+func Limit(keys int) Option { return Option{"Limit", "", keys} }
+
+// Follow makes the scan of a group wait for keys above the last one. It outlasts an outage as a watch does.
+// To resume it, give Start the last key with a zero byte appended.
+func Follow() Option { return Option{"Follow", "", true} }
+
 // A Scanner iterates over keys. It needs no closing, and is not safe for concurrent use.
 //
 //	scan := db.Scan("orders/")
@@ -28,42 +37,99 @@ func PageSize(keys int) Option { return Option{"PageSize", "limit", keys} }
 //	}
 //	return scan.Err()
 type Scanner struct {
-	store *Store
-	opts  options
-	page  []wireEntry
-	after string
-	done  bool
-	entry Entry
-	err   error
+	store   *Store
+	opts    options
+	refusal error // The options are wrong.
+
+	page          []wireEntry
+	before, after string // These cursors lie on both sides of the page.
+	left          int    // The limit allows so many further keys.
+	answered      bool
+	done          bool
+	entry         Entry
+	err           error
 }
 
 // Scan lists the keys with a prefix. They come in byte order if the prefix names a group of an ordered bucket.
 // Any other scan walks the whole bucket in hash order.
 func (s *Store) Scan(prefix string, opts ...Option) *Scanner {
-	err := checkOptions("Scan", opts, "Start Until Reverse KeysOnly PageSize Scope")
 	defaults := options{{parameter: "prefix_b64", value: inQuery(prefix)}, {parameter: "values", value: true}}
-	return &Scanner{store: s, opts: append(defaults, opts...), done: err != nil, err: err}
+	return &Scanner{store: s, opts: append(defaults, opts...), refusal: checkScan(opts), err: checkScan(opts),
+		after: valueOf(opts, "After", ""), left: valueOf(opts, "Limit", math.MaxInt)}
+}
+
+func checkScan(opts options) error {
+	const shared = "Start Until KeysOnly PageSize Scope Limit"
+	switch {
+	case valueOf(opts, "Limit", 1) < 1:
+		return invalid("Limit must be at least 1")
+	case valueOf(opts, "Follow", false):
+		return checkOptions("Scan with Follow", opts, shared+" Follow")
+	}
+	return checkOptions("Scan", opts, shared+" Reverse After")
 }
 
 // Next advances to the next key. It returns false at the end or after an error.
 // After an error, another call continues at the same place.
 func (s *Scanner) Next(ctx context.Context) bool {
-	for len(s.page) == 0 {
-		if s.done {
+	for s.err = s.refusal; len(s.page) == 0; s.err = s.fetch(ctx) {
+		if s.err != nil || s.done || s.left <= 0 {
 			return false
 		}
-		var got struct {
-			Entries []wireEntry
-			After   string
-		}
-		r := newRequest(reading, http.MethodGet, "/v1/keys", append(s.opts, After(s.after)), &got)
-		if _, s.err = s.store.do(ctx, r); s.err != nil {
-			return false
-		}
-		s.page, s.after, s.done = got.Entries, got.After, got.After == ""
 	}
 	s.entry, s.page = s.page[0].entry(), s.page[1:]
+	s.entry.KeyOnly = !valueOf(s.opts, "KeysOnly", true) // The option holds the parameter "values".
+	s.left--
 	return true
+}
+
+type scanPage struct {
+	Entries []wireEntry
+	After   string
+}
+
+// fetch lets the last page end at the limit, because a node has cursors only between pages.
+func (s *Scanner) fetch(ctx context.Context) error {
+	opts := append(s.opts, After(s.after))
+	if s.left < valueOf(opts, "PageSize", 1000) {
+		opts = append(opts, PageSize(s.left))
+	}
+	if valueOf(opts, "Follow", false) {
+		return s.follow(ctx, opts)
+	}
+	var got scanPage
+	if _, err := s.store.do(ctx, newRequest(reading, http.MethodGet, "/v1/keys", opts, &got)); err != nil {
+		return err
+	}
+	s.page, s.before, s.after, s.done = got.Entries, s.after, got.After, got.After == ""
+	return nil
+}
+
+func (s *Scanner) follow(ctx context.Context, opts options) error {
+	if s.entry.Found() {
+		opts = append(opts, Start(s.entry.Key+"\x00"))
+	}
+	wait := pollWait
+	if !s.answered {
+		wait = time.Millisecond // Any wait makes the node check that the range can be followed.
+	}
+	var got scanPage
+	err := s.store.poll(ctx, newRequest(reading, http.MethodGet, "/v1/keys", opts, &got), wait)
+	if err == nil {
+		s.page, s.answered = got.Entries, true
+	} else if s.answered {
+		return s.store.outlast(ctx, err)
+	}
+	return err
+}
+
+// Cursor is the argument of After for a later scan of the same range. It is exact once Next has returned false, and
+// empty if the range has ended. Before that, it repeats the keys of the present page. Follow has no cursor.
+func (s *Scanner) Cursor() string {
+	if len(s.page) > 0 {
+		return s.before
+	}
+	return s.after
 }
 
 // Entry returns the key that Next has advanced to.

@@ -37,10 +37,12 @@ type Store struct {
 	endpoints []*endpoint
 	clientID  uint64
 
-	current  atomic.Int32 // Calls begin at the endpoint with this index.
-	sequence atomic.Uint64
-	locks    sync.Map // Each key is a *Lock that is being renewed.
-	closing  atomic.Bool
+	current      atomic.Int32 // Calls begin at the endpoint with this index.
+	sequence     atomic.Uint64
+	locks        sync.Map // Each key is a *Lock that is being renewed.
+	abandoned    sync.Map // Each key is a channel, which is closed once the key of a failed Lock call has been given back.
+	closing      context.Context
+	beginClosing context.CancelFunc
 
 	mu    sync.Mutex
 	calls map[context.Context]context.CancelFunc // It is nil once the store is closed.
@@ -77,6 +79,7 @@ func Connect(urls []string, config Config) (*Store, error) {
 		clientID:  randomBits(),
 		calls:     map[context.Context]context.CancelFunc{},
 	}
+	s.closing, s.beginClosing = context.WithCancel(context.Background())
 	for _, address := range urls {
 		node, err := newEndpoint(address, config.Token != "" || config.CA != nil)
 		if err != nil {
@@ -89,7 +92,7 @@ func Connect(urls []string, config Config) (*Store, error) {
 
 // Close releases the locks that are held, ends all calls, watches and mirrors, and returns nil.
 func (s *Store) Close() error {
-	s.closing.Store(true)
+	s.beginClosing()
 	var releases sync.WaitGroup
 	s.locks.Range(func(lock, _ any) bool {
 		releases.Add(1)
@@ -100,6 +103,10 @@ func (s *Store) Close() error {
 		return true
 	})
 	releases.Wait()
+	s.abandoned.Range(func(ended, _ any) bool {
+		<-ended.(chan struct{})
+		return true
+	})
 
 	s.mu.Lock()
 	calls := s.calls

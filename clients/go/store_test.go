@@ -182,3 +182,34 @@ func TestAKeyMayExpireAfterTheYear9999(t *testing.T) {
 		}
 	}
 }
+
+func TestAScanWithoutValuesFindsItsKeysAndItsCursorSkipsNone(t *testing.T) {
+	db, _ := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, `{"entries": [{"key_b64": "YQ=="}, {"key_b64": "Yg=="}], "after": "behind"}`)
+	})
+	scan := db.Scan("", KeysOnly(), After("before"))
+	for _, want := range []string{"before", "behind"} {
+		if !scan.Next(context.Background()) || !scan.Entry().Found() || scan.Cursor() != want {
+			t.Errorf("got %v, %q and %v, want the cursor %q", scan.Entry(), scan.Cursor(), scan.Err(), want)
+		}
+	}
+}
+
+func TestACancelledWaitIsNoReasonToLeaveANode(t *testing.T) {
+	node := endpoint{silentSince: time.Now().Add(-time.Hour)}
+	if node.noteSilence(time.Now().Add(time.Hour)) || !node.noteSilence(time.Now()) {
+		t.Error("only an answer that was due may count")
+	}
+}
+
+func TestAWatchOutlastsAFailedPollOnlyAfterItsFirstAnswer(t *testing.T) {
+	failed := refusal(500, ErrUnavailable) // This status ends a poll at once.
+	news := func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"changed": true, "after": "a"}`) }
+	db, _ := serve(t, failed, news, failed, news)
+	watch := db.Watch("k")
+	for i, want := range []bool{false, true, true} {
+		if watch.Next(context.Background()) != want {
+			t.Errorf("call %d gave %v", i, watch.Err())
+		}
+	}
+}

@@ -6,18 +6,19 @@ import (
 	"time"
 )
 
-// After resumes a watch behind the state that a Watcher.Cursor names.
+// After resumes a watch at a Watcher.Cursor, or a scan at a Scanner.Cursor.
 func After(cursor string) Option { return Option{"After", "after", cursor} }
 
 // A Watcher iterates over the states of a key, in the manner of a [Scanner].
 // It needs no closing, and is not safe for concurrent use.
 type Watcher struct {
-	store  *Store
-	key    string
-	opts   options
-	cursor string
-	entry  Entry
-	err    error
+	store    *Store
+	key      string
+	opts     options
+	cursor   string
+	entry    Entry
+	err      error
+	answered bool
 }
 
 // Watch yields the key's present state, and then newer ones. It may skip states, but never goes back.
@@ -25,12 +26,14 @@ func (s *Store) Watch(key string, opts ...Option) *Watcher {
 	return &Watcher{store: s, key: key, opts: append(options{}, opts...), cursor: valueOf(opts, "After", "")}
 }
 
-// Next waits for the next state. It returns false if ctx ends, if a node refuses the watch, or if no node answers
-// for several seconds. Another call then continues at the same place.
+// Next waits for the next state. After a node's first answer, the watch outlasts any outage. Next then returns false
+// only if ctx ends, the store is closed, or a node refuses the watch. Another call continues at the same place.
 func (w *Watcher) Next(ctx context.Context) bool {
 	changed := false
 	for w.err = checkOptions("Watch", w.opts, "After"); w.err == nil && !changed; {
-		changed, w.err = w.poll(ctx, pollWait)
+		if changed, w.err = w.poll(ctx, pollWait); w.answered {
+			w.err = w.store.outlast(ctx, w.err)
+		}
 	}
 	return changed
 }
@@ -41,7 +44,7 @@ func (w *Watcher) poll(ctx context.Context, wait time.Duration) (changed bool, e
 		Changed bool
 		After   string
 	}
-	if w.cursor == "" {
+	if !w.answered {
 		wait = 0
 	}
 	r := newRequest(reading, http.MethodGet, "/v1/watch", append(w.opts, After(w.cursor)), &got).withKey(w.key)
@@ -51,7 +54,7 @@ func (w *Watcher) poll(ctx context.Context, wait time.Duration) (changed bool, e
 	if changed = got.Changed || w.cursor == ""; changed {
 		w.entry = got.entry()
 	}
-	w.cursor = got.After
+	w.cursor, w.answered = got.After, true
 	return changed, nil
 }
 

@@ -148,6 +148,90 @@ class Calls(TestCase):
                                   ({"keys_only": True}, [(key,) for key in keys])):
             self.assertEqual(items_of(db("scan", prefix=b"\xfe/", page_size=2, **options)), expected, options)
 
+    @with_each(HTTP_CLIENTS)
+    def test_a_scan_ends_at_its_limit_and_resumes_at_its_cursor(self, db):
+        for options in ({"bucket": db.client}, {"bucket": db.client, "reverse": True},
+                        {"bucket": f"{db.client}-siblings"}):
+            db("put_many", items=[{"key": b"part/%d" % n, "value": b""} for n in range(8)], bucket=options["bucket"])
+            expected, cursor = items_of(db("scan", prefix=b"part/", **options)), None
+            for start in (0, 3, 6):
+                part = db("scan_part", prefix=b"part/", limit=3, page_size=2, after=cursor, **options)
+                cursor = part.get("cursor")
+                self.assertEqual((items_of(part["entries"]), bool(cursor)), (expected[start:start + 3], start < 6))
+        with self.assert_error("INVALID_ARGUMENT"):
+            db("scan_part", prefix=b"part/", limit=0)
+
+    @with_each(CLIENTS)
+    def test_a_scan_follows_its_range(self, db):
+        keys = [b"log/%d" % n for n in range(4)]
+        db("put_many", items=[{"key": key, "value": b""} for key in keys])
+        db("follow", handle="f", prefix=b"log/", start=keys[1], page_size=2)
+        self.assertEqual(bytes_in(db("next", handle="f")["key"] for _ in keys[1:]), keys[1:])
+        for key in (keys[-1] + b"\0", b"log/\xff"):
+            waiting = db.start("next", handle="f")
+            db("put", key=key, value=b"new")
+            self.assertEqual(items_of([waiting.result(WAIT_S)]), [(key, b"new")])
+        with self.assert_error("INVALID_ARGUMENT"):
+            db("follow", handle="no group", prefix=b"log")
+            db("next", handle="no group")
+
+    @with_each(CLIENTS)
+    def test_a_batch_has_a_result_for_each_key(self, db):
+        keys = [b"batch\xff%d" % n for n in range(70)]
+        receipts = db("put_many", items=[{"key": key, "value": key} for key in keys], ttl_ms=3_600_000)
+        absent, *entries = db("get_many", keys=[b"absent", *keys])
+        self.assertEqual([values_of(entry) for entry in (absent, *entries)], [[], *([key] for key in keys)])
+        self.assertEqual([entry["revision"] for entry in entries], [receipt["revision"] for receipt in receipts])
+        self.assertTrue(all(entry["expires_at_ms"] for entry in entries))
+        self.assertFalse(db("get_many", keys=[]) or db("put_many", items=[]))
+        bad, good = db("put_many", items=[{"key": key, "value": b""} for key in (b"", keys[0])])
+        self.assertEqual((bad["error"]["code"], good.get("error")), ("INVALID_ARGUMENT", None))
+
+    @with_each(CLIENTS)
+    def test_a_client_can_use_every_key_that_it_can_store(self, db):
+        key = b"long/".ljust(23_000 if db.client in HTTP_CLIENTS else 65_535, b"\xff")
+        unordered = f"{db.client}-long"  # An ordered bucket has a lower limit.
+        db("create_bucket", name=unordered, conflict="consistent", bucket=None)
+        for call, arguments in (("put", {"key": key + b"!", "value": b""}), ("increment", {"key": key + b"!"}),
+                                ("atomic", {"entries": [{"op": "put", "key": key + b"!", "value": b""}]})):
+            with self.assert_error("TOO_LARGE", outcome="failed"):
+                db(call, bucket=unordered, **arguments)
+        for bucket in (unordered, f"{db.client}-siblings"):
+            where = {"key": key, "bucket": bucket}
+            db("increment", key=key[:-1], bucket=bucket)
+            db("put", value=b"a", **where)
+            db("watch", handle=bucket, **where)
+            db("next", handle=bucket)
+            db("modify", value=b"b", **where)
+            self.assertEqual(values_of(db("next", handle=bucket)), [b"ab"])
+            self.assertEqual(len(db("scan", prefix=b"long/", page_size=1, bucket=bucket)), 2)
+            db("delete", **where)
+            self.assertEqual(db.values(**where), [])
+
+    @with_each(CLIENTS)
+    def test_a_bucket_is_changed_and_dropped_and_errors_have_reasons(self, db):
+        name = f"{db.client}-brief"
+        bucket, where = {"name": name, "bucket": None}, {"key": b"k", "bucket": name}
+        db("create_bucket", **bucket)
+        with self.assert_error("INVALID_ARGUMENT", reason="BUCKET_EXISTS"):
+            db("create_bucket", **bucket)
+        for ttl_ms in (3_600_000, None):
+            db("create_bucket", ttl_ms=ttl_ms, change_existing=True, **bucket)
+        db("update_bucket", max_bytes=1, **bucket)
+        with self.assert_error("TOO_LARGE", outcome="failed", reason="BUCKET_FULL"):
+            wait_until(lambda: not db("put", key=b"%f" % time.time(), value=ALL_BYTES, bucket=name), "a full bucket")
+        db("update_bucket", max_bytes=0, **bucket)
+        for ttl_ms, expires in ((None, True), (0, False)) if db.client in HTTP_CLIENTS else ((None, True),):
+            db("update", operations=[{"op": "set", "value": b"v", "ttl_ms": ttl_ms}], **where)
+            self.assertEqual(bool(db("get", **where).get("expires_at_ms")), expires)
+        with self.assert_error("INVALID_ARGUMENT"):
+            db("drop_bucket", name=f"{name}?", bucket=None)
+        db("drop_bucket", **bucket)
+        with self.assert_error("INVALID_ARGUMENT", reason="NO_SUCH_BUCKET"):
+            db("get", **where)
+        with self.assert_error("TOO_LARGE", reason="ATOMIC_TOO_LARGE"):
+            db("atomic", entries=[{"op": "delete", "key": b"%d" % n} for n in range(101)])
+
     @with_each(CLIENTS)
     def test_a_watch_shows_each_state_and_resumes_after_a_cursor(self, db):
         key = b"watched\xff/../"
@@ -222,6 +306,8 @@ class Calls(TestCase):
         for db in drivers:
             with self.assert_error("FORBIDDEN", outcome="failed"):
                 db("put", key=b"secret", value=b"v")
+            with self.assert_error("FORBIDDEN", outcome="failed"):
+                db("drop_bucket", name=db.client, bucket=None)
             db("watch", handle="w", key=b"secret")
             db("next", handle="w")
             waits[db] = db.start("next", handle="w")

@@ -8,7 +8,7 @@ import threading
 import time
 import unittest
 
-from harness import CallError, TestCase, items_of, values_of, waits_at
+from harness import HTTP_CLIENTS, CallError, Driver, TestCase, done, items_of, values_of, waits_at
 from processes import DONE, LONG, WAIT_S, wait_until
 
 
@@ -50,15 +50,6 @@ class Faults(TestCase):
             yield
         finally:
             node.start()
-            self.cluster.wait_all_up()
-
-    @contextlib.contextmanager
-    def frozen(self, node):
-        node.freeze()
-        try:
-            yield
-        finally:
-            node.process.send_signal(signal.SIGCONT)
             self.cluster.wait_all_up()
 
     @contextlib.contextmanager
@@ -127,6 +118,26 @@ class Faults(TestCase):
                 with self.ended(node):
                     check_feeds(node)
                     wait_for_progress(loads)
+
+    def test_feeds_outlast_an_outage(self):
+        feeds, waits = {"watch": {"key": b"outage/2"}, "follow": {"prefix": b"outage/"}}, []
+
+        def opens(db, call):
+            db(call, handle=call, timeout_ms=None, **feeds[call])
+            return not db.start("next", handle=call).exception(WAIT_S)
+
+        for client in HTTP_CLIENTS:
+            db = self.enterContext(Driver(client)).connect(self.nodes[:1], timeout_ms=500)
+            db("put", key=b"outage/1", value=b"old")
+            for call in feeds:
+                wait_until(lambda: opens(db, call), "the first answer")
+                waits.append(db.start("next", handle=call))
+        with self.ended(self.nodes[0], signal.SIGTERM):
+            time.sleep(12 if LONG else 1)  # Go gives a poll 9 seconds more than its timeout.
+        for client in HTTP_CLIENTS:
+            done(self.nodes[1], "--bucket", client, "put", "outage/2", "new")
+        for wait in waits:
+            self.assertEqual(values_of(wait.result(WAIT_S)), [b"new"])
 
     def test_calls_leave_a_frozen_node(self):
         with self.counting() as loads:

@@ -5,6 +5,7 @@ import functools
 import itertools
 import json
 import os
+import signal
 import subprocess
 import threading
 import unittest
@@ -164,6 +165,15 @@ class TestCase(unittest.TestCase):
         for client, future in zip(clients, futures):
             with self.subTest(getattr(client, "client", client)):
                 future.result()
+
+    @contextlib.contextmanager
+    def frozen(self, node):
+        node.freeze()
+        try:
+            yield
+        finally:
+            node.process.send_signal(signal.SIGCONT)
+            self.cluster.wait_all_up()
 
     @contextlib.contextmanager
     def assert_error(self, *codes, **fields):

@@ -52,11 +52,11 @@ def replace_reply(status):
     return lambda send: send() and http_answer(status, "<html>No upstream</html>")
 
 
-def refuse(status):
+def refuse(status, **fields):
     """Answers like a node that has not run the request."""
     error = {"code": "OVERLOADED" if status == 429 else "UNAVAILABLE", "message": "refused", "outcome": "failed"}
     headers = "Content-Type: application/json\r\n" + ("Retry-After: 1\r\n" if status == 429 else "")
-    return lambda send: http_answer(status, json.dumps({"error": error}), headers)
+    return lambda send: http_answer(status, json.dumps({"error": error | fields}), headers)
 
 
 class Proxy:

@@ -1,12 +1,14 @@
 """A write whose request or reply is lost is applied at most once, and its error tells the truth."""
 import contextlib
 import itertools
+import re
 import threading
 import unittest
 
 from harness import CLIENTS, HTTP_CLIENTS, Driver, TestCase, with_each
 from old_release import NEW, V0_3, VersionedCluster
 from processes import LONG, WAIT_S, wait_until
+from projects import ROOT
 from proxy import MARK, Proxy, lose_reply, lose_request, refuse, replace_reply
 
 NUMBERS = itertools.count()
@@ -152,6 +154,38 @@ class Repetitions(ProxyTestCase):
             db("cancel", request=call.id)
             with self.assert_error("CANCELLED", "UNKNOWN_OUTCOME", outcome="unknown"):
                 call.result(WAIT_S)
+
+    @with_each(CLIENTS)
+    def test_a_lock_that_is_cancelled_during_its_write_is_released(self, direct):
+        key, cancelled, written = new_key(), threading.Event(), threading.Event()
+        self.addCleanup(cancelled.set)
+
+        def delay(send):
+            cancelled.wait()
+            reply = send()
+            written.set()
+            return reply
+
+        with self.proxied(direct.client) as (proxy, db):
+            proxy.plan(delay)
+            call = db.start("lock", handle="l", name=key.decode(), owner=MARK.decode(), lease_ms=3_600_000)
+            wait_until(lambda: proxy.writes, "the write")
+            db("cancel", request=call.id)
+            self.assertNotEqual(call.exception(WAIT_S).outcome, "failed")
+            cancelled.set()
+            self.assertTrue(written.wait(WAIT_S))
+        self.assertEqual(direct.values(key), [], "closing must wait for the release")
+
+    @with_each(HTTP_CLIENTS)
+    def test_every_reason_reaches_the_caller(self, direct):
+        listed = re.search(r"enum class StatusReason.*?};", (ROOT / "include/ringkv/status.h").read_text(), re.DOTALL)
+        names = re.findall(r"k(\w+) = [1-9]", listed[0])
+        self.assertIn("BucketFull", names)
+        with self.proxied(direct.client) as (proxy, db):
+            for reason in (re.sub(r"\B(?=[A-Z])", "_", name).upper() for name in names):
+                proxy.plan(refuse(403, code="FORBIDDEN", reason=reason))
+                with self.assert_error("FORBIDDEN", reason=reason):
+                    db("put", key=b"k", value=MARK)
 
     @with_each(HTTP_CLIENTS)
     def test_a_refused_first_try_begins_anew(self, direct):

@@ -25,6 +25,7 @@ await test("bad arguments are named, and write nothing", async () => {
   // @ts-expect-error The function must return a change.
   await assert.rejects(db.modify("bad", () => {}), TypeError);
   await assert.rejects(db.put("bad", "", { signal: AbortSignal.abort() }), { code: "CANCELLED", outcome: "failed" });
+  await assert.rejects(db.putMany([{ key: "bad", value: "1" }, { key: "bad", value: "2" }]), /twice/);
   assert.equal((await db.get("bad")).found, false);
 });
 
@@ -37,6 +38,8 @@ await test("every call refuses an option that it doesn't take", async () => {
     () => connect("http://127.0.0.1:7403", wrong), () => db.createBucket(key, wrong), () => db.get(key, wrong),
     () => db.put(key, "v", wrong), () => db.delete(key, wrong), () => db.increment(key, 1, wrong),
     () => db.update(key, [Operation.set("v")], wrong), () => db.modify(key, () => "v", wrong),
+    () => db.getMany([key], wrong), () => db.putMany([], wrong), () => db.putMany([{ key, value: "v", ...wrong }]),
+    () => db.changeBucket(key, wrong), () => db.dropBucket(key, wrong),
     () => db.scan(key, wrong), () => db.watch(key, wrong), () => db.lock(key, wrong),
     () => db.mirror("misspelled/", wrong), () => mirror.changes({ wait: 0, ...wrong }),
     () => db.atomic([{ op: "get", key }], wrong), () => db.atomic([{ op: "put", key, value: "v", ...wrong }]),

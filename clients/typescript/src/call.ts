@@ -45,6 +45,10 @@ export class Call {
     return new Call(bucket, timeout, this.signals);
   }
 
+  withoutSignals(): Call {
+    return new Call(this.bucket, this.timeout, []);
+  }
+
   withSignal(signal: AbortSignal): Call {
     return new Call(this.bucket, this.timeout, [...this.signals, signal]);
   }
@@ -69,6 +73,14 @@ export class Call {
       };
       const stop = this.alarm(ms, wake);
       sleepers?.add(wake);
+    });
+  }
+
+  /** Returns the result of `work`, or throws at an interruption, while `work` goes on. */
+  race<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const stop = this.alarm(Infinity, () => this.interruption && reject(this.interruption));
+      work.finally(stop).then(resolve, reject);
     });
   }
 

@@ -71,6 +71,8 @@ class Tries {
   /** A try leaves time for another. The node's timeout is shorter still, so that a live node answers first. */
   async #exchange<T>({ id, wait, isLast }: Try): Promise<Success<T> | Failure> {
     const { call, cluster, endpoint, request } = this;
+    if (endpoint.silentSince !== undefined) wait &&= 0; // Only a prompt answer shows that the node works.
+    const due = performance.now() + (wait ?? 0);
     const left = call.left;
     const share = Math.min(Math.max(left * 2 / 3, Math.min(left, WHOLE_TRY_MS)), this.#limitMax);
     const limit = Math.max(isLast ? left : share, 1);
@@ -83,9 +85,10 @@ class Tries {
     if (left - call.left > limit / 2) this.#limitMax *= 2; // A large value or a slow cluster needs longer.
 
     const answer = answerOf<T>(endpoint.origin, request, response);
-    if (isTransient(answer.error) && !call.interruption && cluster.preferred === this.#index) {
-      cluster.preferred = this.#nextIndex;
-    }
+    const hasFailed = isTransient(answer.error);
+    if (hasFailed && call.interruption && !endpoint.noteSilence(due)) return answer;
+    endpoint.silentSince = undefined;
+    if (hasFailed && cluster.preferred === this.#index) cluster.preferred = this.#nextIndex;
     return answer;
   }
 

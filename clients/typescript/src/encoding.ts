@@ -1,4 +1,8 @@
 // Checks arguments, and spells them as the HTTP port wants them.
+import { FailedError } from "./errors";
+
+/** A get must fit the key into an HTTP request's head. */
+const KEY_BYTES_MAX = 23_000;
 
 /** A string stands for its UTF-8. */
 export type Bytes = string | Uint8Array;
@@ -10,6 +14,14 @@ export function bytesOf(name: string, bytes: Bytes): Buffer {
   if (typeof bytes === "string") return Buffer.from(bytes);
   if (ArrayBuffer.isView(bytes)) return Buffer.from(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength));
   throw new TypeError(`${name} must be a string or a Uint8Array, not ${typeof bytes}`);
+}
+
+/** Refuses to store a key that this client could not read. `index` names the entry of an atomic write. */
+export function writable(key: Bytes, index?: number): Buffer {
+  const bytes = bytesOf("key", key);
+  if (bytes.length <= KEY_BYTES_MAX) return bytes;
+  const message = `this client stores keys of at most ${KEY_BYTES_MAX} bytes, and this one has ${bytes.length}`;
+  throw new FailedError("TOO_LARGE", message, { index });
 }
 
 export const base64 = (name: string, bytes: Bytes): string => bytesOf(name, bytes).toString("base64");

@@ -11,10 +11,11 @@ import { Slots } from "./slots";
 
 const ANY_BOOT = "ffffffffffffffff";
 const ANY_BOOT_MS = 60_000;
+const SILENCE_MS_MAX = 1000;
 const IDLE_MS = 30_000;
 
 export interface Request {
-  method: "GET" | "PUT" | "POST" | "DELETE";
+  method: "GET" | "PUT" | "POST" | "PATCH" | "DELETE";
   path: string;
   query?: Record<string, string | number | boolean | undefined>;
   headers?: Record<string, string | undefined>;
@@ -41,6 +42,8 @@ export class Endpoint {
   readonly slots = new Slots();
   /** The node is older than 0.4.0, and refuses ids that a client has chosen. */
   refusesIds = false;
+  /** Callers have given up on all tries that have ended since this time. */
+  silentSince?: number;
 
   readonly #target: http.RequestOptions;
   readonly #basePath: string;
@@ -78,6 +81,16 @@ export class Endpoint {
   /** Call this after WRONG_BOOT, because the URL may be a load balancer's. */
   distrustBoot(): void {
     this.#anyBootUntil = performance.now() + ANY_BOOT_MS;
+  }
+
+  /**
+   * Records that a caller gave up on an answer, and returns whether the node has been silent for too long. A long poll
+   * that was not yet due proves nothing, but it begins a silence, so that the next one doesn't wait.
+   */
+  noteSilence(due: number): boolean {
+    const now = performance.now();
+    this.silentSince = Math.min(this.silentSince ?? now, due);
+    return now >= due && now - this.silentSince >= SILENCE_MS_MAX;
   }
 
   /** Sends the request at most once, and waits `limit` ms for the whole response. */

@@ -10,5 +10,6 @@ export type { Modifier } from "./modify";
 export { Operation } from "./operations";
 export type * from "./options";
 export type { Entry, Receipt, UpdateResult, WatchedEntry } from "./results";
+export type { Scan } from "./scan";
 export { connect, Store } from "./store";
 export type { Transaction } from "./transaction";

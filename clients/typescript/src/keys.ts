@@ -1,15 +1,17 @@
-// The requests for single keys, scans and watches.
+// The requests for single keys and watches.
 import type { Call } from "./call";
 import { type Cluster, POLL_MS } from "./cluster";
-import { base64, base64url, type Bytes, bytesOf, condition, duration, headerText, optional } from "./encoding";
+import {
+  base64, base64url, type Bytes, bytesOf, condition, duration, headerText, optional, writable,
+} from "./encoding";
 import type { Request } from "./endpoint";
 import { isTransient } from "./errors";
 import type { Operation } from "./operations";
-import type { GetOptions, PutOptions, ScanOptions, UpdateOptions } from "./options";
+import type { GetOptions, PutOptions, UpdateOptions } from "./options";
 import { Entry, type EntryJson, operationResultsOf, receiptOf } from "./results";
 import type { UpdateJson, UpdateResult, WatchedEntry } from "./results";
 
-const WATCH_RETRY_MS = 250;
+export const WATCH_RETRY_MS = 250;
 
 interface WatchJson extends EntryJson {
   changed: boolean;
@@ -46,7 +48,7 @@ export function deleteRequest(key: Bytes, options: PutOptions): Request {
 }
 
 export function putRequest(key: Bytes, value: Bytes, options: PutOptions): Request {
-  const { path, query, headers } = deleteRequest(key, options);
+  const { path, query, headers } = deleteRequest(writable(key), options);
   const ttl = optional(duration, "ttl", options.ttl);
   return { method: "PUT", path, query: { ttl, ...query }, headers, body: bytesOf("value", value) };
 }
@@ -55,34 +57,11 @@ export async function update(
   cluster: Cluster, call: Call, key: Bytes, ops: readonly Operation[], options: UpdateOptions,
 ): Promise<UpdateResult> {
   const { w, durability, primary, scope, ifRevision, keepGoing } = options;
-  const key_b64 = base64("key", key);
+  const key_b64 = base64("key", writable(key));
   const body = JSON.stringify({ key_b64, ops, if_revision: condition(ifRevision), keep_going: keepGoing });
   const request: Request = { method: "POST", path: "/v1/update", query: { w, durability, primary, scope }, body };
   const json = await cluster.write<UpdateJson>(call, request, options.operationId);
   return { ...receiptOf(json), ...operationResultsOf(key_b64, json) };
-}
-
-export async function* scan(
-  cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions,
-): AsyncGenerator<Entry, void> {
-  const query: Request["query"] = {
-    prefix_b64: base64url("prefix", prefix),
-    from_b64: optional(base64url, "start", options.start),
-    until_b64: optional(base64url, "until", options.until),
-    reverse: options.reverse,
-    values: !options.keysOnly,
-    limit: options.pageSize,
-    scope: options.scope,
-  };
-  do {
-    const request: Request = { method: "GET", path: "/v1/keys", query };
-    const { json } = await cluster.read<{ entries: EntryJson[]; after: string | null }>(call.next(), request);
-    for (const entry of json.entries) {
-      call.check();
-      yield new Entry(entry, true);
-    }
-    query.after = json.after ?? undefined;
-  } while (query.after !== undefined);
 }
 
 export async function poll(cluster: Cluster, call: Call, key: Bytes, wait: number, after?: string): Promise<WatchJson> {

@@ -40,6 +40,10 @@ export class Lease {
   /** The revision after this holder's last write. If it is undefined, only a get can tell. */
   #revision?: number;
   #mayOwnKey = false;
+  /** A write had an unknown outcome, so it may be applied even after a get has missed it. */
+  #unsettled = false;
+  /** The write of the acquisition, while it is under way. */
+  #claim?: Promise<number>;
 
   constructor(private readonly cluster: Cluster, private readonly key: Buffer, options: LockOptions) {
     this.subject = `lock '${key.toString()}'`;
@@ -60,12 +64,26 @@ export class Lease {
         return await this.#tryToTake(call, waitEnd);
       } catch (error) {
         if (isUntrusted(error) && !this.#mayOwnKey) throw error;
-        if (isPermanent(error) || performance.now() - waitEnd >= (this.#mayOwnKey ? call.timeout : 0)) {
-          throw this.#mayOwnKey && !call.interruption ? this.#blocked("it was not acquired", error) : error;
-        }
+        if (isPermanent(error) || performance.now() - waitEnd >= (this.#mayOwnKey ? call.timeout : 0)) throw error;
         await this.#pauseAfter(call, error);
       }
     }
+  }
+
+  /** An acquisition has definitely failed only if none of its writes holds the key or can still get it. */
+  outcomeOf(error: unknown): unknown {
+    return this.#claim || this.#mayOwnKey || this.#unsettled ? this.#blocked("it was not acquired", error) : error;
+  }
+
+  /** Gives back what a failed acquisition has written. `closed` only ends the wait for a late write. */
+  async abandon(call: Call, closed: AbortSignal): Promise<void> {
+    const patience = Math.min(call.timeout, this.#length);
+    if (this.#claim) await Promise.allSettled([this.#claim]);
+    await Promise.allSettled([this.giveBack(call, patience)]);
+    if (!this.#unsettled) return;
+    await call.withSignal(closed).sleep(patience);
+    this.#mayOwnKey = true;
+    await Promise.allSettled([this.giveBack(call, 0)]);
   }
 
   /** Sleeps until a renewal is due, and tries it until it succeeds. An error says why the lease has ended. */
@@ -117,7 +135,11 @@ export class Lease {
       after = seen.after;
       state = new Entry(seen);
     }
-    const revision = await this.#write(call, `${this.#id} ${this.#owner}`, state.revision);
+    call.check();
+    // The write goes on after an interruption. A release could overtake a write whose answer nobody awaits.
+    this.#claim = this.#write(call.withoutSignals(), `${this.#id} ${this.#owner}`, state.revision)
+      .finally(() => (this.#claim = undefined));
+    const revision = await call.race(this.#claim);
     if (this.#age() > this.#length / 2) {
       throw new FailedError("UNAVAILABLE", `${this.subject}: the answer to its write came after half of the lease`);
     }
@@ -164,7 +186,7 @@ export class Lease {
       this.#age = age;
       return revision;
     } catch (error) {
-      this.#mayOwnKey ||= error instanceof UnknownOutcomeError;
+      if (error instanceof UnknownOutcomeError) this.#mayOwnKey = this.#unsettled = true;
       throw error;
     }
   }
@@ -189,6 +211,7 @@ export class Lease {
 
   #blocked(what: string, cause: unknown): UnknownOutcomeError {
     const message = `${this.subject}: ${what}, and it may be blocked for ${this.#length} ms (${messageOf(cause)})`;
-    return new UnknownOutcomeError("UNKNOWN_OUTCOME", message, { cause });
+    const code = hasCode(cause, "CANCELLED", "CLOSED") ? (cause as FailedError).code : "UNKNOWN_OUTCOME";
+    return new UnknownOutcomeError(code, message, { cause });
   }
 }

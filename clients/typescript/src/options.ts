@@ -45,13 +45,24 @@ export interface WriteOptions extends AtomicOptions {
 }
 
 export interface DeleteOptions extends WriteOptions {
-  /** Replaces exactly what this get or receipt has seen. Without it, the write replaces what it finds. */
+  /**
+   * Replaces exactly what this get or receipt has seen, and "none" replaces nothing. Without it, the write replaces
+   * what it finds.
+   */
   context?: string;
 }
 
 export interface PutOptions extends DeleteOptions {
   /** The value expires after so many milliseconds. */
   ttl?: number;
+}
+
+export type PutManyOptions = Omit<PutOptions, "context" | "ifRevision" | "operationId">;
+
+/** One put of a batch. */
+export interface PutItem extends Pick<PutOptions, "context" | "ifRevision" | "ttl"> {
+  key: Bytes;
+  value: Bytes;
 }
 
 export interface UpdateOptions extends WriteOptions {
@@ -64,7 +75,7 @@ export interface ModifyOptions extends GetOptions, Pick<PutOptions, "w" | "durab
   attempts?: number;
 }
 
-/** Only the scan of a group in an ordered bucket takes `start`, `until` and `reverse`. */
+/** Only the scan of a group in an ordered bucket takes `start`, `until`, `reverse` and `follow`. */
 export interface ScanOptions extends CallOptions {
   /** Only this whole key and higher ones. */
   start?: Bytes;
@@ -72,8 +83,14 @@ export interface ScanOptions extends CallOptions {
   until?: Bytes;
   reverse?: boolean;
   keysOnly?: boolean;
-  /** The most keys in one request. It doesn't end the scan, which goes on until you leave the loop. */
+  /** The most keys in one request. It doesn't end the scan. */
   pageSize?: number;
+  /** Ends the scan after so many keys. */
+  limit?: number;
+  /** The `cursor` of an earlier scan of the same range. */
+  after?: string;
+  /** Waits for keys above the last one, and outlasts an outage as a watch does. */
+  follow?: boolean;
   scope?: Scope;
 }
 
@@ -103,4 +120,11 @@ export interface BucketOptions extends Omit<CallOptions, "bucket"> {
   scope?: Scope;
   /** Also succeeds if the bucket exists with this conflict rule and separator. Its other settings stay as they are. */
   existOk?: boolean;
+  /** It is like `existOk`, but the bucket gets the settings that this call gives. */
+  changeExisting?: boolean;
+}
+
+/** Absent settings stay as they are. A `ttl` or `maxBytes` of 0 removes that limit. */
+export interface BucketChange extends Omit<BucketOptions, "conflict" | "separator" | "existOk" | "changeExisting"> {
+  maxBytes?: number;
 }

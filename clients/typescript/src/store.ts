@@ -1,9 +1,10 @@
 import { atomic, type AtomicEntry, type EntryResult } from "./atomic";
+import { getMany, putMany } from "./batch";
 import { Call } from "./call";
 import { Cluster } from "./cluster";
-import { base64, type Bytes, bytesOf, duration, inRange, type Integer, optional } from "./encoding";
+import { base64, type Bytes, bytesOf, decimal, duration, inRange, type Integer, optional } from "./encoding";
 import { Endpoint } from "./endpoint";
-import { FailedError } from "./errors";
+import { FailedError, type RingkvError } from "./errors";
 import * as keys from "./keys";
 import { Lease } from "./lease";
 import { Lock } from "./lock";
@@ -12,10 +13,11 @@ import { type Modifier, modify, Turns } from "./modify";
 import { Operation } from "./operations";
 import * as names from "./option-names";
 import type {
-  AtomicOptions, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, LockOptions, ModifyOptions,
-  PutOptions, ScanOptions, UpdateOptions, WatchOptions, WriteOptions,
+  AtomicOptions, BucketChange, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, LockOptions,
+  ModifyOptions, PutItem, PutManyOptions, PutOptions, ScanOptions, UpdateOptions, WatchOptions, WriteOptions,
 } from "./options";
 import { type Entry, type Receipt, receiptOf, type UpdateResult, type WatchedEntry } from "./results";
+import { scan, type Scan } from "./scan";
 import { transact, type Transaction } from "./transaction";
 
 const TIMEOUT_MS_DEFAULT = 5000;
@@ -32,6 +34,11 @@ export function connect(urls: string | URL | readonly (string | URL)[], options:
   return new Store(new Cluster(list.map((url) => new Endpoint(url, options))), options);
 }
 
+function bucketPath(name: string): string {
+  if (typeof name !== "string") throw new TypeError(`a bucket's name must be a string, not ${typeof name}`);
+  return `/v1/buckets/${encodeURIComponent(name)}`;
+}
+
 /** A client of one cluster. It sends up to 128 calls to a URL at once, and the others wait within their timeout. */
 export class Store {
   readonly #cluster: Cluster;
@@ -39,6 +46,8 @@ export class Store {
   readonly #timeout: number;
   readonly #closed = new AbortController();
   readonly #locks = new Set<Lock>();
+  /** Each ends when its lock is held, or when what it has written has been given back. */
+  readonly #acquisitions = new Set<Promise<unknown>>();
   readonly #turns = new Turns();
 
   /** @internal */
@@ -56,6 +65,16 @@ export class Store {
   async put(key: Bytes, value: Bytes, options: PutOptions = {}): Promise<Receipt> {
     const request = keys.putRequest(key, value, options);
     return receiptOf(await this.#cluster.write(this.#call(options, names.PUT), request, options.operationId));
+  }
+
+  /** Reads keys concurrently, and returns an entry or an error for each, in order. The timeout covers all keys. */
+  async getMany(wanted: readonly Bytes[], options: GetOptions = {}): Promise<(Entry | RingkvError)[]> {
+    return getMany(this.#cluster, this.#call(options, names.GET), wanted, options);
+  }
+
+  /** Writes different keys in the manner of `getMany`. It is not atomic, so check each result. */
+  async putMany(items: readonly PutItem[], options: PutManyOptions = {}): Promise<(Receipt | RingkvError)[]> {
+    return putMany(this.#cluster, this.#call(options, names.PUT_MANY), items, options);
   }
 
   /** Deleting an absent key succeeds too. */
@@ -107,8 +126,8 @@ export class Store {
    * Lists the keys with a prefix. It reads the whole bucket in hash order, unless the prefix names a group.
    * To resume a group's scan, pass the last key as `until` in reverse, or else with a zero byte appended as `start`.
    */
-  scan(prefix: Bytes = "", options: ScanOptions = {}): AsyncGenerator<Entry, void> {
-    return keys.scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
+  scan(prefix: Bytes = "", options: ScanOptions = {}): Scan {
+    return scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
   }
 
   /**
@@ -127,21 +146,26 @@ export class Store {
   /**
    * Takes a lock in a consistent bucket, and renews it until its release. It excludes holders in all languages.
    * A ConditionFailedError means that another holder still had it after `wait`. `signal` ends only the wait.
+   * After an UnknownOutcomeError, the store releases the lock in the background, and `close` waits for that.
    */
   async lock(name: Bytes, options: LockOptions = {}): Promise<Lock> {
     const call = this.#call(options, names.LOCK);
-    const holding = new Call(call.bucket, call.timeout, []); // A release must work while the store closes.
+    const holding = call.withoutSignals(); // A release must work while the store closes.
     const lease = new Lease(this.#cluster, bytesOf("name", name), options);
-    try {
-      await lease.take(call, inRange("wait", options.wait ?? Infinity, 0));
+    const taking = lease.take(call, inRange("wait", options.wait ?? Infinity, 0)).then(() => {
       call.check();
+      const lock: Lock = new Lock(lease, holding, () => this.#locks.delete(lock));
+      this.#locks.add(lock);
+      return lock;
+    });
+    const acquisition: Promise<unknown> = taking.catch(() => lease.abandon(holding, this.#closed.signal))
+      .finally(() => this.#acquisitions.delete(acquisition));
+    this.#acquisitions.add(acquisition);
+    try {
+      return await taking;
     } catch (error) {
-      await Promise.allSettled([lease.giveBack(holding, 0)]);
-      throw error;
+      throw lease.outcomeOf(error);
     }
-    const lock: Lock = new Lock(lease, holding, () => this.#locks.delete(lock));
-    this.#locks.add(lock);
-    return lock;
   }
 
   /** Returns once every member serves the bucket. It needs the role admin. */
@@ -154,14 +178,34 @@ export class Store {
     try {
       await this.#cluster.writeOnce(call, { method: "POST", path: "/v1/buckets", body });
     } catch (error) {
-      if (!(options.existOk && error instanceof FailedError && error.reason === "BUCKET_EXISTS")) throw error;
+      const exists = error instanceof FailedError && error.reason === "BUCKET_EXISTS";
+      if (!exists || !(options.existOk || options.changeExisting)) throw error;
+      if (options.changeExisting && (r ?? w ?? scope ?? ttl) !== undefined) {
+        await this.changeBucket(name, { r, w, scope, ttl: options.ttl, timeout, signal });
+      }
     }
+  }
+
+  /** Changes a bucket's settings. It needs the role admin. */
+  async changeBucket(name: string, change: BucketChange): Promise<void> {
+    const { r, w, scope, maxBytes, timeout, signal } = names.checkOptions(change, names.BUCKET_CHANGE);
+    const max_size = maxBytes === 0 ? "none" : optional(decimal, "maxBytes", maxBytes);
+    const body = JSON.stringify({ r, w, scope, max_size, ttl: optional(duration, "ttl", change.ttl) });
+    const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
+    await this.#cluster.writeOnce(call, { method: "PATCH", path: bucketPath(name), body });
+  }
+
+  /** Removes a bucket with all its keys. It needs the role admin, and a node of release 0.5.0 or later. */
+  async dropBucket(name: string, options: Omit<CallOptions, "bucket"> = {}): Promise<void> {
+    const { timeout, signal } = names.checkOptions(options, { timeout: true, signal: true });
+    const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
+    await this.#cluster.writeOnce(call, { method: "DELETE", path: bucketPath(name) });
   }
 
   /** Ends all calls, watches and mirrors with the code CLOSED, and tries to release the locks. */
   async close(): Promise<void> {
     this.#closed.abort(new FailedError("CLOSED", "the store is closed"));
-    await Promise.allSettled(Array.from(this.#locks, (lock) => lock.release()));
+    await Promise.allSettled([...this.#acquisitions, ...Array.from(this.#locks, (lock) => lock.release())]);
     for (const endpoint of this.#cluster.endpoints) endpoint.close();
   }
 

@@ -40,21 +40,24 @@ type request struct {
 	Field, Start, Until                     *blob
 	Keys                                    []blob
 	Bucket, Context, After, Owner           *string
-	Operations, Entries                     []request
-	Attempts                                *int
+	Operations, Entries, Items              []request
+	Attempts, Limit                         *int
 	Reverse                                 bool
 
-	Amount      *int64  `json:",string"`
-	IfRevision  *uint64 `json:"if_revision,string"`
-	OperationID *string `json:"operation_id"`
-	CAFile      string  `json:"ca_file"`
-	OrderedBy   string  `json:"ordered_by"`
-	KeysOnly    bool    `json:"keys_only"`
-	PageSize    *int    `json:"page_size"`
-	Timeout     *int    `json:"timeout_ms"`
-	TTL         *int    `json:"ttl_ms"`
-	Lease       *int    `json:"lease_ms"`
-	Wait        *int    `json:"wait_ms"`
+	Amount      *int64   `json:",string"`
+	IfRevision  *uint64  `json:"if_revision,string"`
+	OperationID *string  `json:"operation_id"`
+	CAFile      string   `json:"ca_file"`
+	OrderedBy   string   `json:"ordered_by"`
+	KeysOnly    bool     `json:"keys_only"`
+	Change      bool     `json:"change_existing"`
+	PageSize    *int     `json:"page_size"`
+	Timeout     *int     `json:"timeout_ms"`
+	TTL         *int     `json:"ttl_ms"`
+	Lease       *int     `json:"lease_ms"`
+	Wait        *int     `json:"wait_ms"`
+	MaxBytes    *uint64  `json:"max_bytes"`
+	Cancel      *float64 `json:"cancel_ms"`
 }
 
 var (
@@ -90,6 +93,8 @@ func (r request) options() []ringkv.Option {
 	opts = add(opts, r.OperationID, ringkv.OperationID)
 	opts = add(opts, r.Attempts, ringkv.Attempts)
 	opts = add(opts, r.PageSize, ringkv.PageSize)
+	opts = add(opts, r.Limit, ringkv.Limit)
+	opts = add(opts, r.MaxBytes, ringkv.MaxBytes)
 	opts = add(opts, r.After, ringkv.After)
 	opts = add(opts, r.Owner, ringkv.Owner)
 	opts = add(opts, (*string)(r.Start), ringkv.Start)
@@ -198,6 +203,20 @@ func receipt(r ringkv.Receipt, err error) (any, error) {
 	return object{"revision": fmt.Sprint(r.Revision), "operation_id": r.OperationID}, err
 }
 
+func batch[T any](results []ringkv.Result[T], convert func(T, error) (any, error)) []any {
+	return each(results, func(r ringkv.Result[T]) any {
+		out, err := convert(r.Value, r.Err)
+		if err != nil {
+			return object{"error": failure(err)}
+		}
+		return out
+	})
+}
+
+func (r request) item() ringkv.Item { return ringkv.Item{Key: string(r.Key), Value: []byte(r.Value)} }
+
+func got(e ringkv.Entry, err error) (any, error) { return entry(e), err }
+
 func failure(err error) object {
 	var e *ringkv.Error
 	if !errors.As(err, &e) {
@@ -210,6 +229,14 @@ func failure(err error) object {
 		}
 	}
 	return out
+}
+
+// tasks leaves out the goroutines of connections, which the store keeps for later calls.
+func tasks() int {
+	stacks := make([]byte, 16<<20)
+	stacks = stacks[:runtime.Stack(stacks, true)]
+	connections := bytes.Count(stacks, []byte("created by net/http.(*Transport).dialConn"))
+	return 1 + bytes.Count(stacks, []byte("\n\n")) - connections
 }
 
 func (r request) connect() (err error) {
@@ -230,17 +257,34 @@ func (r request) run(ctx context.Context) (any, error) {
 		ctx, cancel = context.WithTimeout(ctx, ms(*r.Timeout))
 		defer cancel()
 	}
+	if r.Cancel != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Duration(*r.Cancel*float64(time.Millisecond)))
+		defer cancel()
+	}
+	return r.call(ctx)
+}
+
+func (r request) call(ctx context.Context) (any, error) {
 	switch key, opts := string(r.Key), r.options(); r.Call {
 	case "connect":
 		return nil, r.connect()
 	case "close":
 		return nil, db.Close()
 	case "create_bucket":
-		config := ringkv.BucketConfig{Conflict: ringkv.Conflict(r.Conflict), Separator: r.OrderedBy}
+		config := ringkv.BucketConfig{Conflict: ringkv.Conflict(r.Conflict), Separator: r.OrderedBy,
+			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change}
 		return nil, db.CreateBucket(ctx, r.Name, config)
+	case "update_bucket":
+		return nil, db.ChangeBucket(ctx, r.Name, opts...)
+	case "drop_bucket":
+		return nil, db.DropBucket(ctx, r.Name)
 	case "get":
-		got, err := db.Get(ctx, key, opts...)
-		return entry(got), err
+		return got(db.Get(ctx, key, opts...))
+	case "get_many":
+		return batch(db.GetMany(ctx, each(r.Keys, func(key blob) string { return string(key) }), opts...), got), nil
+	case "put_many":
+		return batch(db.PutMany(ctx, each(r.Items, request.item), opts...), receipt), nil
 	case "put":
 		return receipt(db.Put(ctx, key, []byte(r.Value), opts...))
 	case "delete":
@@ -258,16 +302,19 @@ func (r request) run(ctx context.Context) (any, error) {
 		return each(results, atomicResult), err
 	case "transact":
 		return nil, db.Transact(ctx, r.transact, opts...)
-	case "scan":
+	case "scan", "scan_part":
 		scan, entries := db.Scan(string(r.Prefix), opts...), []object{}
 		for scan.Next(ctx) {
 			entries = append(entries, entry(scan.Entry()))
+		}
+		if r.Call == "scan_part" {
+			return object{"entries": entries, "cursor": scan.Cursor()}, scan.Err()
 		}
 		return entries, scan.Err()
 	case "runs":
 		return runs.Load(), nil
 	case "tasks":
-		return runtime.NumGoroutine(), nil
+		return tasks(), nil
 	case "cancel":
 		if cancel, ok := cancels.Load(r.Request); ok {
 			cancel.(context.CancelFunc)()
@@ -282,7 +329,14 @@ func (r request) runWithHandle(ctx context.Context) (any, error) {
 	case "watch":
 		handles.Store(r.Handle, db.Watch(string(r.Key), r.options()...))
 		return nil, nil
+	case "follow":
+		handles.Store(r.Handle, db.Scan(string(r.Prefix), append(r.options(), ringkv.Follow())...))
+		return nil, nil
 	case "next":
+		if scan, ok := handle.(*ringkv.Scanner); ok {
+			scan.Next(ctx)
+			return entry(scan.Entry()), scan.Err()
+		}
 		watch := handle.(*ringkv.Watcher)
 		watch.Next(ctx)
 		out := entry(watch.Entry())

@@ -54,7 +54,7 @@ function optionsOf(json) {
     ttl: json.ttl_ms, operationId: json.operation_id, attempts: json.attempts, after: json.after,
     conflict: json.conflict, separator: json.ordered_by, lease: json.lease_ms, wait: json.wait_ms, owner: json.owner,
     start: bytes(json.start), until: bytes(json.until), reverse: json.reverse, keysOnly: json.keys_only,
-    pageSize: json.page_size,
+    pageSize: json.page_size, limit: json.limit, maxBytes: json.max_bytes, changeExisting: json.change_existing,
   };
 }
 
@@ -67,12 +67,22 @@ function errorOf(error) {
   return { code: isArgument ? "INVALID_ARGUMENT" : "FOREIGN", outcome: "failed", message };
 }
 
+const batchOf = (convert) => (results) => results.map((each) => (
+  each instanceof Error ? { error: errorOf(each) } : convert(each)));
+
 const calls = {
   connect({ addresses, token, ca_file }, { timeout }) {
     db = connect(addresses, { token, timeout, ca: ca_file ? readFileSync(ca_file) : undefined });
   },
   close: () => db.close(),
   create_bucket: ({ name }, options) => db.createBucket(name, { ...options, bucket: undefined }),
+  update_bucket: ({ name }, options) => db.changeBucket(name, options),
+  drop_bucket: ({ name }, options) => db.dropBucket(name, options),
+  get_many: ({ keys }, options) => db.getMany(keys.map(bytes), options).then(batchOf(entryOf)),
+  put_many(request, options) {
+    const items = request.items.map(({ key, value }) => ({ key: bytes(key), value: bytes(value) }));
+    return db.putMany(items, options).then(batchOf(receiptOf));
+  },
   get: ({ key }, options) => db.get(bytes(key), options).then(entryOf),
   put: ({ key, value }, options) => db.put(bytes(key), bytes(value), options).then(receiptOf),
   delete: ({ key }, options) => db.delete(bytes(key), options).then(receiptOf),
@@ -101,10 +111,15 @@ const calls = {
     if (request.action === "throw") throw new Error("the function's own error");
   }, options),
   runs: () => runs,
-  async scan({ prefix }, options) {
+  scan: async (request, options) => (await calls.scan_part(request, options)).entries,
+  async scan_part({ prefix }, options) {
+    const scan = db.scan(bytes(prefix), options);
     const entries = [];
-    for await (const entry of db.scan(bytes(prefix), options)) entries.push(entryOf(entry));
-    return entries;
+    for await (const entry of scan) entries.push(entryOf(entry));
+    return { entries, cursor: scan.cursor };
+  },
+  follow({ id, handle, prefix }, options) {
+    handles.set(handle, { feed: db.scan(bytes(prefix), { ...options, follow: true }), controller: running.get(id) });
   },
   watch({ id, handle, key }, options) {
     handles.set(handle, { feed: db.watch(bytes(key), options), controller: running.get(id) });
@@ -138,11 +153,13 @@ createInterface({ input: process.stdin }).on("line", async (line) => {
   const answer = { id: request.id };
   const controller = new AbortController();
   running.set(request.id, controller);
+  const timer = request.cancel_ms && setTimeout(() => running.get(request.id).abort(), request.cancel_ms);
   try {
     answer.result = await calls[request.call](request, { ...optionsOf(request), signal: controller.signal }) ?? null;
   } catch (error) {
     answer.error = errorOf(error);
   }
+  clearTimeout(timer);
   running.delete(request.id);
   console.log(JSON.stringify(answer));
 });

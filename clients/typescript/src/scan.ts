@@ -1,0 +1,75 @@
+import type { Call } from "./call";
+import { type Cluster, POLL_MS } from "./cluster";
+import { base64url, type Bytes, fromBase64, inRange, optional } from "./encoding";
+import type { Request } from "./endpoint";
+import { isTransient } from "./errors";
+import { WATCH_RETRY_MS } from "./keys";
+import type { ScanOptions } from "./options";
+import { Entry, type EntryJson } from "./results";
+
+const PAGE_SIZE_DEFAULT = 1000;
+
+interface PageJson {
+  entries: EntryJson[];
+  after?: string | null;
+}
+
+export interface Scan extends AsyncGenerator<Entry, void> {
+  /**
+   * Give it as `after` to a later scan of the same range. It is exact after `limit` keys, and undefined if the range
+   * has ended. If you leave the loop earlier, it repeats the keys of the present page. `follow` has no cursor.
+   */
+  readonly cursor: string | undefined;
+}
+
+/** Returns a function that fetches the next page, with at most `limit` keys. */
+function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions) {
+  const query = {
+    prefix_b64: base64url("prefix", prefix),
+    from_b64: optional(base64url, "start", options.start),
+    until_b64: optional(base64url, "until", options.until),
+    reverse: options.reverse,
+    values: !options.keysOnly,
+    scope: options.scope,
+  };
+  let answered = false;
+  return async (limit: number, after?: string): Promise<PageJson> => {
+    const request: Request = { method: "GET", path: "/v1/keys", query: { ...query, limit, after } };
+    if (!options.follow) return (await cluster.read<PageJson>(call.next(), request)).json;
+    try {
+      const wait = answered ? POLL_MS : 1; // Any wait makes the node check that the range can be followed.
+      const { entries } = (await cluster.read<PageJson>(call.next(), { ...request, unqueued: true }, wait)).json;
+      const last = entries.at(-1);
+      if (last) query.from_b64 = base64url("key", Buffer.concat([fromBase64(last.key_b64), Buffer.of(0)]));
+      answered = true;
+      return { entries };
+    } catch (error) {
+      if (!answered || !isTransient(error)) throw error;
+      await call.sleep(WATCH_RETRY_MS);
+      return { entries: [] };
+    }
+  };
+}
+
+export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions): Scan {
+  const { follow, pageSize = PAGE_SIZE_DEFAULT } = options;
+  if (follow && (options.reverse || options.after)) throw new TypeError("follow takes neither reverse nor after");
+  let left = Math.floor(inRange("limit", options.limit ?? Infinity, 1));
+  let cursor: string | undefined = options.after ?? "";
+
+  async function* run(): AsyncGenerator<Entry, void> {
+    const nextPage = pagesOf(cluster, call, prefix, options);
+    while (left > 0 && (follow || cursor !== undefined)) {
+      // The last page ends at the limit, because a node has cursors only between pages.
+      const { entries, after } = await nextPage(Math.min(pageSize, left), cursor || undefined);
+      left -= entries.length;
+      for (const entry of entries) {
+        call.check();
+        if (entry === entries.at(-1)) cursor = after ?? undefined;
+        yield new Entry(entry, true);
+      }
+      cursor = after ?? undefined;
+    }
+  }
+  return Object.defineProperty(run(), "cursor", { get: () => cursor }) as Scan;
+}
