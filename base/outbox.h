@@ -55,6 +55,14 @@ class Outbox {
   // The core has staged data in the record store's open batch.
   void staged() { recorded_ = true; }
 
+  // Runs a step of another core. Only that step's own messages wait for the data that it stages.
+  template <class Step>
+  void apart(Step step) {
+    const bool had_recorded = recorded_;
+    step();
+    recorded_ = had_recorded;
+  }
+
   std::vector<Envelope>& envelopes() { return envelopes_; }
   std::vector<MetaRecord>& meta_records() { return meta_records_; }
   bool empty() const { return envelopes_.empty() && meta_records_.empty() && !recorded_; }

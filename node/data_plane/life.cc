@@ -34,6 +34,24 @@ bool votes_alone(const Ring& ring, NodeId self) {
                       [self](const Member& member) { return member.voter && member.node != self; });
 }
 
+template <class Core, class Body>
+concept TakesWithSender = requires(Core& core, Body body, MessageOutbox& outbox) {
+  core.on(NodeId(), std::move(body), Moment(), outbox);
+};
+
+// A message that none of the cores takes doesn't compile.
+template <class Body, class Core, class... Others>
+void deliver_to_core(NodeId from, Body&& body, Moment moment, MessageOutbox& outbox, Core& core,
+                     Others&... others) {
+  if constexpr (TakesWithSender<Core, Body>) {
+    core.on(from, std::forward<Body>(body), moment, outbox);
+  } else if constexpr (requires { core.on(std::forward<Body>(body), moment, outbox); }) {
+    core.on(std::forward<Body>(body), moment, outbox);
+  } else {
+    deliver_to_core(from, std::forward<Body>(body), moment, outbox, others...);
+  }
+}
+
 }  // namespace
 
 Life::Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,
@@ -64,7 +82,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .coalesce_gets = settings.coalesce_gets,
                     .spread_gets = settings.spread_gets,
                     .retired = &store_.retired(),
-                    .programs = settings.programs},
+                    .programs = settings.programs,
+                    .replica = &replica_},
                    *ring_),
       registers_(coordinator_, {replica_, store_, wholeness_, settings.leaf_limits}, opened.ballot_ceiling),
       convergence_({.self = self,
@@ -228,53 +247,20 @@ Arrival Life::arrival(const Requester& requester, Time deadline) const {
           ring_view().is_passed_over(self_) ? 0 : backlog_bytes()};
 }
 
-void Life::on_message(NodeId, StampPut&& put, MessageOutbox& outbox) {
-  const auto [now, wall_now] = moment();
-  replica_.on(std::move(put), now, wall_now, outbox);
-}
-
-void Life::on_message(NodeId, PutStamped&& stamped, MessageOutbox& outbox) {
-  coordinator_.on(std::move(stamped), environment_.clock.now(), outbox);
-}
-
-void Life::on_message(NodeId, const StampPutAck& ack, MessageOutbox& outbox) {
-  coordinator_.on(ack, environment_.clock.now(), outbox);
-}
-
 void Life::on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox) {
   const auto [now, wall_now] = moment();
   if (put.source == Source::kHint && from != self_) convergence_.hint_pacer().on_hint(from, put, now);
-  replica_.on(from, std::move(put), now, wall_now, outbox);
+  replica_.on(from, std::move(put), {now, wall_now}, outbox);
 }
 
-void Life::on_message(NodeId, const ReplicaPutAck& ack, MessageOutbox& outbox) {
+void Life::on_message(NodeId, ReplicaPutAck&& ack, MessageOutbox& outbox) {
   if ((ack.request & kBackground) != 0) return convergence_.on(ack, moment(), outbox);
-  const auto [now, wall_now] = moment();
-  coordinator_.on(ack, now, wall_now, outbox);
-}
-
-void Life::on_message(NodeId from, ReplicaGet&& get, MessageOutbox& outbox) {
-  replica_.on(from, std::move(get), environment_.clock.now(), outbox);
+  coordinator_.on(ack, moment(), outbox);
 }
 
 void Life::on_message(NodeId, ReplicaGetReply&& reply, MessageOutbox& outbox) {
-  const auto [now, wall_now] = moment();
-  if (registers_.take(reply, {now, wall_now}, outbox)) return;
-  coordinator_.on(std::move(reply), now, wall_now, outbox);
-}
-
-void Life::on_message(NodeId from, ReplicaScan scan, MessageOutbox& outbox) {
-  replica_.on(from, std::move(scan), environment_.clock.now(), outbox);
-}
-
-void Life::on_message(NodeId, ReplicaScanReply reply, MessageOutbox& outbox) {
-  const auto [now, wall_now] = moment();
-  coordinator_.on(std::move(reply), now, wall_now, outbox);
-}
-
-void Life::on_message(NodeId, EraseRecord erase, MessageOutbox& outbox) {
-  const auto [now, wall_now] = moment();
-  replica_.on(std::move(erase), now, wall_now, outbox);
+  if ((reply.request & kOfRegisters) != 0) return registers_.on(std::move(reply), moment(), outbox);
+  coordinator_.on(std::move(reply), moment(), outbox);
 }
 
 void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outbox) {
@@ -289,22 +275,17 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
   coordinator_.on(arrived, std::move(request), outbox);
 }
 
-void Life::on_message(NodeId, ForwardedReply reply, MessageOutbox& outbox) {
-  const auto [now, wall_now] = moment();
-  coordinator_.on(std::move(reply), now, wall_now, outbox);
-}
-
-void Life::on_message(NodeId, const ClientAnswer& answer, MessageOutbox& outbox) {
+void Life::on_message(NodeId, ClientAnswer&& answer, MessageOutbox& outbox) {
   if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
   if (!atomic_writes_.take(answer, moment(), outbox)) coordinator_.on(answer, moment(), outbox);
 }
 
-void Life::on_message(NodeId, const IntentOverdue& overdue, MessageOutbox& outbox) {
+void Life::on_message(NodeId, IntentOverdue&& overdue, MessageOutbox& outbox) {
   if (!failed_) atomic_writes_.on(overdue, moment(), outbox);
 }
 
 // Takes its time, on a worker. What fails here gives back less disk, and nothing else.
-void Life::on_message(NodeId, const ReclaimDisk& range, MessageOutbox&) {
+void Life::on_message(NodeId, ReclaimDisk&& range, MessageOutbox&) {
   if (range.is_one_leaf && is_reclaiming()) return;  // Only one worker is set aside for compactions.
   auto status = std::make_shared<Status>();
   ++reclaims_;
@@ -325,35 +306,28 @@ void Life::on_message(NodeId, RetiredBatches retired, MessageOutbox& outbox) {
   outbox.staged();
 }
 
-void Life::on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox) {
+void Life::on_message(NodeId from, Subscribe&& subscribe, MessageOutbox& outbox) {
   subscribers_.on_subscribe(from, subscribe, environment_.clock.now(), outbox);
   store_.keep_storage_keys(subscribers_.has_groups());
-}
-
-void Life::on_message(NodeId from, const SubscribeAck& ack, MessageOutbox& outbox) {
-  watches_.on_ack(from, ack, environment_.clock.now(), outbox);
-}
-
-void Life::on_message(NodeId, const Changed& changed, MessageOutbox& outbox) {
-  watches_.on_changed(changed, environment_.clock.now(), outbox);
 }
 
 void Life::on_message(NodeId, WatchRead&& read, MessageOutbox&) {
   if (!failed_) callbacks_.read_for_watch(std::move(read));
 }
 
-void Life::on_message(NodeId, const WatchAnswer& answer, MessageOutbox&) {
+void Life::on_message(NodeId, WatchAnswer&& answer, MessageOutbox&) {
   for (const Requester& requester : answer.requesters) callbacks_.answer(requester, answer.reply);
 }
 
 template <class Body>
-void Life::on_message(NodeId from, Body body, MessageOutbox& outbox) {
-  if constexpr (requires { reads_.read(std::move(body)); }) {
-    reads_.read(std::move(body));
-  } else if constexpr (requires { registers_.on(from, std::move(body), moment(), outbox); }) {
-    registers_.on(from, std::move(body), moment(), outbox);
-  } else if (converging_) {
-    convergence_.on(from, std::move(body), moment(), outbox);
+void Life::on_message(NodeId from, Body&& body, MessageOutbox& outbox) {
+  if constexpr (requires { reads_.read(std::forward<Body>(body)); }) {
+    reads_.read(std::forward<Body>(body));
+  } else if constexpr (TakesWithSender<Convergence, Body>) {
+    if (converging_) convergence_.on(from, std::forward<Body>(body), moment(), outbox);
+  } else {
+    deliver_to_core(from, std::forward<Body>(body), moment(), outbox, replica_, coordinator_, registers_,
+                    watches_);
   }
 }
 
@@ -366,8 +340,7 @@ void Life::on_read(Answer read) {
   if (!kTellsFirst && !damage.ok() && callbacks_.damaged(damage)) return;
   MessageOutbox outbox;
   if constexpr (std::is_same_v<Answer, RecordRead>) {
-    const auto [now, wall_now] = moment();
-    replica_.on(std::move(read), now, wall_now, outbox);
+    replica_.on(std::move(read), moment(), outbox);
   } else if constexpr (std::is_same_v<Answer, SliceRead>) {
     replica_.on(std::move(read), outbox);
   } else if (converging_) {
@@ -490,7 +463,7 @@ void Life::answer_all(const Status& why) {
 
 void Life::answer(const Requester& requester, ClientReply reply) {
   MessageOutbox outbox;
-  convergence_.answer(requester, std::move(reply), outbox);
+  coordinator_.environment().answer(requester, std::move(reply), outbox);
   perform(outbox);
 }
 
@@ -635,8 +608,8 @@ void Life::fail_all(const Status& why) {
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
     if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
       if (answer->requester.door != kDataPlaneDoor) callbacks_.answer(answer->requester, answer->reply);
-    } else if (const auto* ended = std::get_if<WatchAnswer>(&envelope.message)) {
-      on_message(self_, *ended, outbox);
+    } else if (auto* ended = std::get_if<WatchAnswer>(&envelope.message)) {
+      on_message(self_, std::move(*ended), outbox);
     } else if (envelope.to != self_) {
       callbacks_.send(envelope.to, peer_message(std::move(envelope.message)));
     }

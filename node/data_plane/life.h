@@ -221,29 +221,20 @@ class Life final : public DataPlane, private Committer::Observer {
   void note_if_forwarded(const Message& message) const;
 
   // `from`: the node that sent it; this one for what stays here.
-  void on_message(NodeId from, StampPut&& put, MessageOutbox& outbox);
-  void on_message(NodeId from, PutStamped&& stamped, MessageOutbox& outbox);
-  void on_message(NodeId from, const StampPutAck& ack, MessageOutbox& outbox);
   void on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox);
-  void on_message(NodeId from, const ReplicaPutAck& ack, MessageOutbox& outbox);
-  void on_message(NodeId from, ReplicaGet&& get, MessageOutbox& outbox);
+  void on_message(NodeId from, ReplicaPutAck&& ack, MessageOutbox& outbox);
   void on_message(NodeId from, ReplicaGetReply&& reply, MessageOutbox& outbox);
-  void on_message(NodeId from, ReplicaScan scan, MessageOutbox& outbox);
-  void on_message(NodeId from, ReplicaScanReply reply, MessageOutbox& outbox);
-  void on_message(NodeId from, EraseRecord erase, MessageOutbox& outbox);
   void on_message(NodeId from, ForwardedRequest request, MessageOutbox& outbox);
-  void on_message(NodeId from, ForwardedReply reply, MessageOutbox& outbox);
-  void on_message(NodeId from, const ClientAnswer& answer, MessageOutbox& outbox);
-  void on_message(NodeId from, const IntentOverdue& overdue, MessageOutbox& outbox);
-  void on_message(NodeId from, const ReclaimDisk& range, MessageOutbox& outbox);
+  void on_message(NodeId from, ClientAnswer&& answer, MessageOutbox& outbox);
+  void on_message(NodeId from, IntentOverdue&& overdue, MessageOutbox& outbox);
+  void on_message(NodeId from, ReclaimDisk&& range, MessageOutbox& outbox);
   void on_message(NodeId from, RetiredBatches retired, MessageOutbox& outbox);
-  void on_message(NodeId from, const Subscribe& subscribe, MessageOutbox& outbox);
-  void on_message(NodeId from, const SubscribeAck& ack, MessageOutbox& outbox);
-  void on_message(NodeId from, const Changed& changed, MessageOutbox& outbox);
+  void on_message(NodeId from, Subscribe&& subscribe, MessageOutbox& outbox);
   void on_message(NodeId from, WatchRead&& read, MessageOutbox& outbox);
-  void on_message(NodeId from, const WatchAnswer& answer, MessageOutbox& outbox);
+  void on_message(NodeId from, WatchAnswer&& answer, MessageOutbox& outbox);
+  // Every other message goes to the core that declares on() for it.
   template <class Body>
-  void on_message(NodeId from, Body body, MessageOutbox& outbox);  // of registers, of converging, and reads
+  void on_message(NodeId from, Body&& body, MessageOutbox& outbox);
   template <class Answer>
   void on_read(Answer read);
 

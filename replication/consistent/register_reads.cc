@@ -81,7 +81,7 @@ void RegisterReads::begin(Asker asker, GetRequest::Question&& question, Time sta
   const RingView& view = environment_.view;
   RegisterQuorum quorum(view, question.place.partition);
   const auto at = reads_
-                      .emplace(environment_.numbers.next(),
+                      .emplace(environment_.numbers.next() | kOfRegisters,
                                Read{std::move(asker), std::move(question), started, std::move(quorum)})
                       .first;
   Read& read = at->second;
@@ -166,12 +166,12 @@ void RegisterReads::ask_proposer(Reads::iterator at, const Status& last_refusal,
 
 // An owner may answer twice. Each of its answers was true at some time during the get, so any of them may
 // count.
-bool RegisterReads::take(ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox) {
+void RegisterReads::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
   const auto at = reads_.find(reply.request);
-  if (at == reads_.end()) return false;
+  if (at == reads_.end()) return;
   Read& read = at->second;
   const auto awaited = std::find(read.awaited.begin(), read.awaited.end(), reply.replica);
-  if (read.stage > Stage::kAllOwners || awaited == read.awaited.end()) return true;
+  if (read.stage > Stage::kAllOwners || awaited == read.awaited.end()) return;
   read.awaited.erase(awaited);
   if (reply.status.ok() && reply.record.versions.size() <= 1) {
     Answer& added = read.answers.emplace_back(Answer{reply.replica, reply.hash, reply.voted, std::nullopt});
@@ -189,11 +189,10 @@ bool RegisterReads::take(ReplicaGetReply& reply, Moment moment, MessageOutbox& o
   if (is_final || proves_absence(read)) {
     if (!is_for_proposer(read)) ++statistics_.quick_gets;
     answer(at, is_final ? std::optional(std::move(*chosen)) : std::nullopt, moment, outbox);
-    return true;
+    return;
   }
   if (chosen != nullptr) read.stage = Stage::kAllOwners;
   if (chosen != nullptr || read.awaited.empty()) go_on(at, moment.now, outbox);
-  return true;
 }
 
 bool RegisterReads::proves_absence(const Read& read) {

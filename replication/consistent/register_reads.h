@@ -37,8 +37,7 @@ class RegisterReads {
   // within this call.
   void prove(const RegisterName& name, Time now, Time deadline, OnProof done, MessageOutbox& outbox);
 
-  // Returns false, and leaves the reply alone, if it is not for one of these gets.
-  bool take(ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox);
+  void on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox);
   void on(const RegisterReadReply& reply, Moment moment, MessageOutbox& outbox);
 
   void on_ring(Time now, MessageOutbox& outbox);

@@ -65,9 +65,8 @@ class Registers final : public RegisterService, public ProtocolCore {
   void on(NodeId, const RegisterReadReply& reply, Moment moment, MessageOutbox& outbox) {
     reads_.on(reply, moment, outbox);
   }
-  // Returns false, and leaves the reply alone, if it is for the coordinator.
-  bool take(ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox) {
-    return reads_.size() > 0 && reads_.take(reply, moment, outbox);
+  void on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
+    reads_.on(std::move(reply), moment, outbox);
   }
 
   // Call this after an anti-entropy round has helped to fill the partition.

@@ -80,10 +80,6 @@ class Convergence final : public ProtocolCore {
   Time tick_due_at() const override;
   void fail_all(const Status& why, Time, MessageOutbox& outbox) override;
 
-  void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox) const {
-    environment_.answer(requester, std::move(reply), outbox);
-  }
-
   const ConvergenceStatistics& statistics() const { return environment_.statistics; }
   void add_to(Metrics& metrics, Time now, WallMicros wall_now) const;
   uint64_t lag_ms(Time now) const { return environment_.missing.lag(now) / std::chrono::milliseconds(1); }

@@ -155,9 +155,9 @@ void Coordinator::on(const Arrival& arrival, ForwardedRequest request, MessageOu
                       refusal(invalid_argument("only puts are forwarded to the owner of a key")), outbox);
 }
 
-void Coordinator::on(ForwardedReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  std::optional<Forwards::Returned> returned = forwards_.on(std::move(reply), now, outbox);
-  if (returned) take_back(*returned, {now, wall_now}, outbox);
+void Coordinator::on(ForwardedReply reply, Moment moment, MessageOutbox& outbox) {
+  std::optional<Forwards::Returned> returned = forwards_.on(std::move(reply), moment.now, outbox);
+  if (returned) take_back(*returned, moment, outbox);
 }
 
 // Nothing was stamped. The put begins anew if its target had a newer ring, or if its key holds a typed value.
@@ -414,39 +414,41 @@ void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutb
   scans_.start(arrival.requester, *std::move(question), moment_of(arrival), outbox);
 }
 
-void Coordinator::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
-  puts_.on(std::move(stamped), now, outbox);
+void Coordinator::on(PutStamped stamped, Moment moment, MessageOutbox& outbox) {
+  puts_.on(std::move(stamped), moment, outbox);
 }
 
-void Coordinator::on(const StampPutAck& ack, Time now, MessageOutbox& outbox) { puts_.on(ack, now, outbox); }
+void Coordinator::on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox) {
+  puts_.on(ack, moment, outbox);
+}
 
-void Coordinator::on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   if (ack.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
-  if (!puts_.on(ack, now, outbox)) gets_.on(ack, {now, wall_now}, outbox);
-  shared_gets_.advance({now, wall_now}, outbox);
+  if (!puts_.on(ack, moment, outbox)) gets_.on(ack, moment, outbox);
+  shared_gets_.advance(moment, outbox);
 }
 
-void Coordinator::on(ReplicaGetReply&& reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
   const RetiredBoots* retired = environment_.settings.retired;
   reply.record.context.vector.read_marks_by(retired);
   reply.floor.read_marks_by(retired);
   for (ReplicaGetReply::HeldHint& hint : reply.hints) hint.record.context.vector.read_marks_by(retired);
-  if (!puts_.on(reply, now, outbox)) gets_.on(std::move(reply), {now, wall_now}, outbox);
-  shared_gets_.advance({now, wall_now}, outbox);
+  if (!puts_.on(reply, moment, outbox)) gets_.on(std::move(reply), moment, outbox);
+  shared_gets_.advance(moment, outbox);
 }
 
-void Coordinator::on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Coordinator::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox) {
   if (reply.status.code() == StatusCode::kStaleEpoch) environment_.statistics.count_stale_epoch();
   for (ReplicaScanReply::PartitionFloor& floor : reply.floors)
     floor.floor.read_marks_by(environment_.settings.retired);
-  scans_.on(std::move(reply), {now, wall_now}, outbox);
+  scans_.on(std::move(reply), moment, outbox);
 }
 
 void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) {
   environment_.view.set_ring(ring);
   environment_.operations.forget_who_acknowledged();
-  puts_.on_ring(moment.now, outbox);
+  puts_.on_ring(moment, outbox);
   gets_.on_ring(moment, outbox);
   shared_gets_.advance(moment, outbox);
   scans_.on_ring(moment, outbox);
@@ -457,7 +459,7 @@ void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
 
 void Coordinator::set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) {
   environment_.view.set_view(view);
-  puts_.on_view(moment.now, outbox);
+  puts_.on_view(moment, outbox);
   gets_.on_view(moment, outbox);
   shared_gets_.advance(moment, outbox);
   scans_.on_view(moment, outbox);
@@ -485,14 +487,14 @@ void Coordinator::tick(Moment moment, MessageOutbox& outbox) {
 }
 
 void Coordinator::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  puts_.wake(request, moment.now, outbox);
+  puts_.wake(request, moment, outbox);
   gets_.wake(request, moment, outbox);
   scans_.wake(request, moment, outbox);
   forwards_.expire(request, moment.now, outbox);
 }
 
 void Coordinator::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
-  puts_.fail_all(why, now, outbox);
+  puts_.fail_all(why, {now}, outbox);
   gets_.fail_all(why, outbox);
   shared_gets_.fail_all(why, outbox);
   scans_.fail_all(why, outbox);

@@ -93,13 +93,13 @@ class Coordinator final : public ProtocolCore {
   // A put that another node, no owner of its key, hands on. Other bodies are the shell's.
   // `arrival.requester` names that node and its number of the request.
   void on(const Arrival& arrival, ForwardedRequest request, MessageOutbox& outbox);
-  void on(ForwardedReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(ForwardedReply reply, Moment moment, MessageOutbox& outbox);
 
-  void on(PutStamped stamped, Time now, MessageOutbox& outbox);
-  void on(const StampPutAck& ack, Time now, MessageOutbox& outbox);
-  void on(const ReplicaPutAck& ack, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(ReplicaGetReply&& reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(ReplicaScanReply reply, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(PutStamped stamped, Moment moment, MessageOutbox& outbox);
+  void on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox);
+  void on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
+  void on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox);
+  void on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox);
 
   // Answers what is past its deadline, asks others beside owners that are slow.
   void tick(Moment moment, MessageOutbox& outbox) override;

@@ -93,11 +93,7 @@ class PutRequest {
   bool is_unchanged() const { return unchanged_; }
 
   // The put as it came. It is kept while the put may still have to go to another owner.
-  struct Original {
-    ClientPut put;
-    Moment arrived;
-  };
-  std::unique_ptr<Original>& original() { return original_; }
+  std::unique_ptr<ClientPut>& original() { return original_; }
 
   OwnerFailures& failures() { return failures_; }
   const OwnerFailures& failures() const { return failures_; }
@@ -112,7 +108,7 @@ class PutRequest {
   Time started_;
   Stage stage_;
   OwnerFailures failures_;
-  std::unique_ptr<Original> original_;
+  std::unique_ptr<ClientPut> original_;
   std::string outcome_;
   bool unchanged_ = false;
 };

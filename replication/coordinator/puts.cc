@@ -53,10 +53,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
     return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
 
   const OnTyped on_typed = typed_rule_for(put, stamps_updates);
-  std::unique_ptr<PutRequest::Original> original;
-  if (on_typed == OnTyped::kDecline)
-    original =
-        std::make_unique<PutRequest::Original>(PutRequest::Original{put, {arrival.now, arrival.wall_now}});
+  auto original = on_typed == OnTyped::kDecline ? std::make_unique<ClientPut>(put) : nullptr;
   const size_t bytes = bytes_of(put);
   Result<StampDraft> draft =
       draft_stamp(put, {arrival, bucket, place, environment_.clock_doubt, environment_.settings.durability,
@@ -87,11 +84,11 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   // up.
   const bool alone = view.ring().read_list(targets->partition).size() == 1 &&
                      targets->lists.present.size() == 1 && targets->lists.next.empty();
-  if (draft->update)
-    return start_update(request, *std::move(draft), alone, {arrival.now, arrival.wall_now}, outbox);
+  const Moment moment{arrival.now, arrival.wall_now};
+  if (draft->update) return start_update(request, *std::move(draft), alone, moment, outbox);
   if (!alone && !put.context && reads_versions(put))
-    return read_first(request, std::move(draft->stamp), arrival.now, outbox);
-  stamp(request, std::move(draft->stamp), outbox);
+    return read_first(request, std::move(draft->stamp), moment, outbox);
+  stamp(request, std::move(draft->stamp), moment, outbox);
 }
 
 OnTyped Puts::typed_rule_for(const ClientPut& put, bool stamps_updates) const {
@@ -107,7 +104,7 @@ void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Mom
   if (!alone)
     return read_for_update(request, {std::move(draft.stamp), *std::move(draft.update)}, moment, outbox);
   draft.stamp.update = std::make_shared<const StampUpdate>(*std::move(draft.update));
-  stamp(request, std::move(draft.stamp), outbox);
+  stamp(request, std::move(draft.stamp), moment, outbox);
 }
 
 RequestNumber Puts::insert(PutRequest&& put) {
@@ -138,32 +135,32 @@ void Puts::read_for_update(RequestNumber request, Updating updating, Moment mome
               moment, outbox);
 }
 
-void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Time now,
+void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Moment moment,
                    MessageOutbox& outbox) {
   const auto at = puts_.find(update);
-  if (at == puts_.end() || fails_for_its_bucket(update, now, outbox)) return;
+  if (at == puts_.end() || fails_for_its_bucket(update, moment, outbox)) return;
   // The put's own alarm has passed, so nothing would end its wait for a busy replica.
-  if (read.ok() && now >= at->second.asked().deadline)
+  if (read.ok() && moment.now >= at->second.asked().deadline)
     read = unavailable(cat("key ", display_key(at->second.asked().key), ": timed out while it was read"));
   if (!read.ok()) {
     const Status why(read.status().code(), cat(read.status().message(), "; nothing was written"));
-    return finish(update, refusal(why), now, outbox);
+    return finish(update, refusal(why), moment, outbox);
   }
   const std::vector<NodeId> owners = environment_.view.owners_of(at->second.asked().place.partition);
   if (std::find(owners.begin(), owners.end(), environment_.settings.self) == owners.end())
     return finish(update, refusal(unavailable("the ring has changed and nothing was written: try again")),
-                  now, outbox);
+                  moment, outbox);
   Updating updating = std::move(std::get<Updating>(at->second.stage()));
   // The replica checks this context as it does that of a put that has read first.
   updating.stamp.context = CausalContext{read->context.vector};
   updating.update.read = *std::move(read);
   updating.update.confirmed = confirmed;
   updating.stamp.update = std::make_shared<const StampUpdate>(std::move(updating.update));
-  stamp(update, std::move(updating.stamp), outbox);
+  stamp(update, std::move(updating.stamp), moment, outbox);
 }
 
 // Only contexts are wanted, so digests do.
-void Puts::read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox) {
+void Puts::read_first(RequestNumber request, StampPut stamp, Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   PutRequest& put = puts_.at(request);
   const RequestScope scope = scope_of_read_for_write(view, put.asked().scope);
@@ -180,7 +177,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Time now, MessageOu
       put.failures().add(owner, "can't be reached");
     }
   }
-  advance(request, now, outbox);
+  advance(request, moment, outbox);
 }
 
 void Puts::ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const {
@@ -193,25 +190,23 @@ void Puts::ask(NodeId owner, RequestNumber request, const PutRequest& put, Messa
                                 .deadline = asked.deadline});
 }
 
-void Puts::stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox) {
+void Puts::stamp(RequestNumber request, StampPut&& stamp, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
   put.stage() = Stamping();
   put.failures() = {};
   stamp.request = request;
-  outbox.send(environment_.settings.self, std::move(stamp));
+  outbox.apart([&] { environment_.settings.replica->on(std::move(stamp), moment, outbox); });
 }
 
-void Puts::return_for_typed_value(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest put = std::move(puts_.extract(request).mapped());
   environment_.held_bytes -= put.asked().held_bytes;
-  const Moment arrived = put.original()->arrived;
   ReturnedPut returned{.requesters = put.requesters(),
-                       .put = std::move(put.original()->put),
+                       .put = std::move(*put.original()),
                        .deadline = put.asked().deadline,
                        .is_for_typed_value = true};
   environment_.let_begin_anew(returned.put, returned.deadline);
-  on_returned_(returned, {now, arrived.wall_now + static_cast<WallMicros>((now - arrived.now).count())},
-               outbox);
+  on_returned_(returned, moment, outbox);
 }
 
 bool Puts::add_requester(RequestNumber request, const Requester& requester) {
@@ -221,31 +216,31 @@ bool Puts::add_requester(RequestNumber request, const Requester& requester) {
   return true;
 }
 
-bool Puts::on(const ReplicaGetReply& reply, Time now, MessageOutbox& outbox) {
+bool Puts::on(const ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox) {
   const auto put = puts_.find(reply.request);
   if (put == puts_.end()) return false;
   put->second.on_reply(reply);
-  advance(reply.request, now, outbox);
+  advance(reply.request, moment, outbox);
   return true;
 }
 
-void Puts::advance(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   PutRequest& put = at->second;
-  if (std::holds_alternative<Reading>(put.stage())) return advance_reading(request, now, outbox);
+  if (std::holds_alternative<Reading>(put.stage())) return advance_reading(request, moment, outbox);
   const auto* replicating = std::get_if<Replicating>(&put.stage());
   if (replicating == nullptr) return;
-  ask_keepers(request, put, now, outbox);
+  ask_keepers(request, put, moment, outbox);
   if (replicating->answered) {
     if (replicating->copies.settled()) end_lingering(at);
     return;
   }
-  if (replicating->copies.reached()) return finish(request, receipt_of(put), now, outbox);
+  if (replicating->copies.reached()) return finish(request, receipt_of(put), moment, outbox);
   if (replicating->copies.possible()) return;
-  finish(request, unknown_outcome(put, "too few of its owners can acknowledge it"), now, outbox);
+  finish(request, unknown_outcome(put, "too few of its owners can acknowledge it"), moment, outbox);
 }
 
-void Puts::advance_reading(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
   auto& reading = std::get<Reading>(put.stage());
   const Quorum& answers = reading.answers;
@@ -255,22 +250,22 @@ void Puts::advance_reading(RequestNumber request, Time now, MessageOutbox& outbo
                       "key ", display_key(put.asked().key), ": ", answers.succeeded().size(), " of ",
                       answers.needed(), " owners answered the read before the write, and nothing was written",
                       put.failures().text(environment_.view)))),
-                  now, outbox);
+                  moment, outbox);
   }
   if (!answers.reached()) return;
   if (reading.has_seen_typed && put.original() != nullptr)
-    return return_for_typed_value(request, now, outbox);
+    return return_for_typed_value(request, moment, outbox);
   StampPut stamp = std::move(reading.stamp);
   reading.held.join(stamp.seen);
   stamp.context = std::move(reading.held);
-  this->stamp(request, std::move(stamp), outbox);
+  this->stamp(request, std::move(stamp), moment, outbox);
 }
 
-void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
+void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   PutRequest& put = at->second;
   environment_.held_bytes -= put.asked().held_bytes;
-  environment_.statistics.count(put.asked().counted_as, reply.status, now - put.started());
+  environment_.statistics.count(put.asked().counted_as, reply.status, moment.now - put.started());
   if (put.asked().operation) {
     environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
                                    acknowledged_bits(put), reply.seen);
@@ -279,12 +274,12 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Time now, MessageO
       environment_.operations.keep_outcome({put.asked().operation, put.asked().api_token}, put.outcome());
   }
   if (reply.status.ok()) reply.outcome = put.outcome();
-  reply.timing = timing_of(put, environment_.settings.self, now);
+  reply.timing = timing_of(put, environment_.settings.self, moment.now);
   const bool applied = reply.status.ok() && !put.is_unchanged();
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);
-  if (!applied || !linger(put, now, outbox)) puts_.erase(at);
+  if (!applied || !linger(put, moment, outbox)) puts_.erase(at);
 }
 
 uint32_t Puts::acknowledged_bits(const PutRequest& put) const {
@@ -315,19 +310,19 @@ ClientReply Puts::unknown_outcome(const PutRequest& put, std::string_view reason
                                     cat(reason, put.failures().text(environment_.view))));
 }
 
-void Puts::wake(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   if (at == puts_.end()) return;
   if (std::holds_alternative<Updating>(at->second.stage())) return;  // its read ends by the same deadline
-  if (now < at->second.asked().deadline) return advance(request, now, outbox);
+  if (moment.now < at->second.asked().deadline) return advance(request, moment, outbox);
   if (at->second.is_answered()) return end_lingering(at);
-  expire(request, now, outbox);
+  expire(request, moment, outbox);
 }
 
-void Puts::expire(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const PutRequest& put = puts_.at(request);
   if (put.may_be_written()) {
-    return finish(request, unknown_outcome(put, "timed out before enough owners acknowledged it"), now,
+    return finish(request, unknown_outcome(put, "timed out before enough owners acknowledged it"), moment,
                   outbox);
   }
   const Quorum& answers = std::get<Reading>(put.stage()).answers;
@@ -336,20 +331,20 @@ void Puts::expire(RequestNumber request, Time now, MessageOutbox& outbox) {
                                  answers.succeeded().size(), " of ", answers.needed(),
                                  " answers to the read before the write, and nothing was written",
                                  put.failures().text(environment_.view)))),
-         now, outbox);
+         moment, outbox);
 }
 
-void Puts::on_ring(Time now, MessageOutbox& outbox) {
+void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (const RequestNumber old : sorted_numbers(puts_)) {
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
     if (std::holds_alternative<Updating>(puts_.at(old).stage())) continue;  // its read begins anew by itself
-    if (fails_for_its_bucket(old, now, outbox)) continue;
+    if (fails_for_its_bucket(old, moment, outbox)) continue;
     const std::vector<NodeId> owners = view.owners_of(puts_.at(old).asked().place.partition);
     const bool is_owner = std::find(owners.begin(), owners.end(), view.self()) != owners.end();
     if (!puts_.at(old).may_be_written() && !is_owner) {
-      finish(old, refusal(unavailable("the ring has changed and nothing was written: try again")), now,
+      finish(old, refusal(unavailable("the ring has changed and nothing was written: try again")), moment,
              outbox);
       continue;
     }
@@ -357,14 +352,14 @@ void Puts::on_ring(Time now, MessageOutbox& outbox) {
     PutRequest& put = puts_.at(request);
     if (auto* reading = std::get_if<Reading>(&put.stage())) {
       StampPut stamp = std::move(reading->stamp);
-      read_first(request, std::move(stamp), now, outbox);
+      read_first(request, std::move(stamp), moment, outbox);
       continue;
     }
-    replicate_anew(request, now, outbox);
+    replicate_anew(request, moment, outbox);
   }
 }
 
-void Puts::on_view(Time now, MessageOutbox& outbox) {
+void Puts::on_view(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   hint_delays_.on_view();
   for (const RequestNumber request : sorted_numbers(puts_)) {
@@ -379,7 +374,7 @@ void Puts::on_view(Time now, MessageOutbox& outbox) {
       given_up = replicating->copies.on_view(view);
     }
     for (const NodeId owner : given_up) put.failures().add(owner, "can't be reached");
-    advance(request, now, outbox);
+    advance(request, moment, outbox);
   }
 }
 
@@ -398,19 +393,20 @@ void Puts::on_link_restored(NodeId node, MessageOutbox& outbox) const {
   }
 }
 
-void Puts::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
-  for (const RequestNumber request : sorted_numbers(puts_)) fail(request, why.message(), now, outbox);
+void Puts::fail_all(const Status& why, Moment moment, MessageOutbox& outbox) {
+  for (const RequestNumber request : sorted_numbers(puts_)) fail(request, why.message(), moment, outbox);
 }
 
-void Puts::fail(RequestNumber request, const std::string& why, Time now, MessageOutbox& outbox) {
+void Puts::fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(request);
   const PutRequest& put = at->second;
   if (put.is_answered()) return end_lingering(at);
-  finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), now, outbox);
+  finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), moment,
+         outbox);
 }
 
 // The bucket may have been dropped, and a forced ring may stem from one that is older than the bucket.
-bool Puts::fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& outbox) {
+bool Puts::fails_for_its_bucket(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const std::string& bucket = puts_.at(request).asked().bucket;
   const RingDescription& ring = environment_.view.ring().description();
   if (ring.find_stored_bucket(bucket) != nullptr) return false;
@@ -418,7 +414,7 @@ bool Puts::fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& 
   fail(request,
        ring.has_dropped(bucket) ? cat("bucket ", name, " was dropped")
                                 : cat("the ring was forced, and has no bucket ", name),
-       now, outbox);
+       moment, outbox);
   return true;
 }
 

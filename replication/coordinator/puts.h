@@ -43,21 +43,22 @@ class Puts {
 
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);
-  bool on(const ReplicaGetReply& reply, Time now, MessageOutbox& outbox);
-  bool on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox);
+  bool on(const ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox);
+  bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
 
-  void on_read(RequestNumber update, Result<Record> read, bool confirmed, Time now, MessageOutbox& outbox);
-  void on(PutStamped stamped, Time now, MessageOutbox& outbox);
-  void on(const StampPutAck& ack, Time now, MessageOutbox& outbox);
+  void on_read(RequestNumber update, Result<Record> read, bool confirmed, Moment moment,
+               MessageOutbox& outbox);
+  void on(PutStamped stamped, Moment moment, MessageOutbox& outbox);
+  void on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox);
 
   // Its deadline has come, or owners have been silent for too long.
-  void wake(RequestNumber request, Time now, MessageOutbox& outbox);
+  void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
 
   // By the new ring's lists, under new numbers: answers counted together are of one epoch.
-  void on_ring(Time now, MessageOutbox& outbox);
-  void on_view(Time now, MessageOutbox& outbox);
+  void on_ring(Moment moment, MessageOutbox& outbox);
+  void on_view(Moment moment, MessageOutbox& outbox);
   void on_link_restored(NodeId node, MessageOutbox& outbox) const;
-  void fail_all(const Status& why, Time now, MessageOutbox& outbox);
+  void fail_all(const Status& why, Moment moment, MessageOutbox& outbox);
 
   bool contains(RequestNumber request) const { return puts_.contains(request); }
   size_t size() const { return puts_.size() - lingering_; }  // not answered yet
@@ -72,33 +73,33 @@ class Puts {
                     MessageOutbox& outbox);
   void read_for_update(RequestNumber request, PutRequest::Updating updating, Moment moment,
                        MessageOutbox& outbox);
-  void read_first(RequestNumber request, StampPut stamp, Time now, MessageOutbox& outbox);
+  void read_first(RequestNumber request, StampPut stamp, Moment moment, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
-  void stamp(RequestNumber request, StampPut&& stamp, MessageOutbox& outbox);
-  void return_for_typed_value(RequestNumber request, Time now, MessageOutbox& outbox);
+  void stamp(RequestNumber request, StampPut&& stamp, Moment moment, MessageOutbox& outbox);
+  void return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox);
 
   // ---- puts_replicating.cc: what was stamped goes out
   PutCopies copies_of(const PutRequest& put, Time now) const;
   // To the owners that don't hold it.
-  void send_out(RequestNumber request, PutRequest& put, Time now, MessageOutbox& outbox);
+  void send_out(RequestNumber request, PutRequest& put, Moment moment, MessageOutbox& outbox);
   void send_copy(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
                  MessageOutbox& outbox) const;
   void cancel(const std::vector<PutCopies::Hint>& hints, const PutRequest& put, MessageOutbox& outbox) const;
-  void ask_keepers(RequestNumber request, PutRequest& put, Time now, MessageOutbox& outbox);
-  void replicate_anew(RequestNumber request, Time now, MessageOutbox& outbox);
+  void ask_keepers(RequestNumber request, PutRequest& put, Moment moment, MessageOutbox& outbox);
+  void replicate_anew(RequestNumber request, Moment moment, MessageOutbox& outbox);
   // False: there is nobody to wait for, or no room to.
-  bool linger(PutRequest& put, Time now, MessageOutbox& outbox);
+  bool linger(PutRequest& put, Moment moment, MessageOutbox& outbox);
   void end_lingering(Table::iterator put);
   static size_t lingering_bytes_of(const PutRequest& put);
 
   // Answers when it is decided.
-  void advance(RequestNumber request, Time now, MessageOutbox& outbox);
-  void advance_reading(RequestNumber request, Time now, MessageOutbox& outbox);
-  void fail(RequestNumber request, const std::string& why, Time now, MessageOutbox& outbox);
-  bool fails_for_its_bucket(RequestNumber request, Time now, MessageOutbox& outbox);
-  void expire(RequestNumber request, Time now, MessageOutbox& outbox);
-  void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void advance_reading(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox);
+  bool fails_for_its_bucket(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void expire(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox);
   ClientReply receipt_of(const PutRequest& put) const;
   ClientReply unknown_outcome(const PutRequest& put, std::string_view reason) const;
   uint32_t acknowledged_bits(const PutRequest& put) const;

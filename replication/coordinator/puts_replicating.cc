@@ -17,23 +17,23 @@ constexpr Duration kCopyPatience = std::chrono::seconds(2);
 
 }  // namespace
 
-void Puts::on(PutStamped stamped, Time now, MessageOutbox& outbox) {
+void Puts::on(PutStamped stamped, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(stamped.request);
   if (at == puts_.end()) return;  // answered, as of unknown outcome: it will be found by reads
-  if (fails_for_its_bucket(stamped.request, now, outbox)) return;
+  if (fails_for_its_bucket(stamped.request, moment, outbox)) return;
   PutRequest& put = at->second;
   put.set_outcome(std::move(stamped.outcome), stamped.unchanged);
   put.original().reset();
   if (stamped.record == nullptr) {
     ClientReply reply;
     reply.body = PutReceipt{.epoch = environment_.view.ring().epoch()};
-    return finish(stamped.request, std::move(reply), now, outbox);
+    return finish(stamped.request, std::move(reply), moment, outbox);
   }
   put.stage() = Replicating{std::move(stamped.record), std::move(stamped.context), stamped.siblings_stay,
-                            copies_of(put, now)};
+                            copies_of(put, moment.now)};
   if (stamped.unchanged) send_copy(environment_.settings.self, stamped.request, put, outbox);
-  send_out(stamped.request, put, now, outbox);
-  advance(stamped.request, now, outbox);
+  send_out(stamped.request, put, moment, outbox);
+  advance(stamped.request, moment, outbox);
 }
 
 // By the ring of now.
@@ -60,19 +60,20 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
 
 // One that can't be reached now is sent the record all the same, and counts if it acknowledges it. The own
 // replica has it by the stamp.
-void Puts::send_out(RequestNumber request, PutRequest& put, Time now, MessageOutbox& outbox) {
+void Puts::send_out(RequestNumber request, PutRequest& put, Moment moment, MessageOutbox& outbox) {
   PutCopies& copies = std::get<Replicating>(put.stage()).copies;
   for (const NodeId owner : copies.owners_without()) {
     if (owner != environment_.settings.self) send_copy(owner, request, put, outbox);
     if (!environment_.settings.hints || !environment_.view.is_far(owner)) continue;
-    const Duration delay = hint_delays_.of(owner, put.asked().deadline - now);
+    const Duration delay = hint_delays_.of(owner, put.asked().deadline - moment.now);
     copies.set_hint_delay(owner, delay);
-    environment_.numbers.wake(request, now + delay);
+    environment_.numbers.wake(request, moment.now + delay);
   }
   for (const NodeId owner : copies.on_view(environment_.view)) {
     put.failures().add(owner, "can't be reached");
   }
-  if (environment_.settings.hints) environment_.numbers.wake(request, now + environment_.settings.hint_delay);
+  if (environment_.settings.hints)
+    environment_.numbers.wake(request, moment.now + environment_.settings.hint_delay);
 }
 
 void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
@@ -117,63 +118,64 @@ void Puts::cancel(const std::vector<PutCopies::Hint>& hints, const PutRequest& p
   }
 }
 
-void Puts::ask_keepers(RequestNumber request, PutRequest& put, Time now, MessageOutbox& outbox) {
+void Puts::ask_keepers(RequestNumber request, PutRequest& put, Moment moment, MessageOutbox& outbox) {
   auto& replicating = std::get<Replicating>(put.stage());
   const std::vector<PutCopies::Hint> hints =
-      replicating.copies.ask_keepers(environment_.view, put.asked().place.partition, now);
+      replicating.copies.ask_keepers(environment_.view, put.asked().place.partition, moment.now);
   for (const PutCopies::Hint& hint : hints) {
     send_hint(hint, request, put, outbox);
-    environment_.numbers.wake(request, now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
+    environment_.numbers.wake(request,
+                              moment.now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
   }
 }
 
-bool Puts::on(const ReplicaPutAck& ack, Time now, MessageOutbox& outbox) {
+bool Puts::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(ack.request);
   if (at == puts_.end()) return false;
   if (ack.hint_for && ack.status.ok()) environment_.statistics.count_hinted();
   const auto* replicating = std::get_if<Replicating>(&at->second.stage());
   if (!ack.hint_for && ack.status.ok() && replicating != nullptr &&
       replicating->copies.awaits_owner(ack.replica))
-    hint_delays_.on_acknowledged(ack.replica, now - replicating->copies.sent());
+    hint_delays_.on_acknowledged(ack.replica, moment.now - replicating->copies.sent());
   cancel(at->second.on_ack(ack), at->second, outbox);
-  advance(ack.request, now, outbox);
+  advance(ack.request, moment, outbox);
   return true;
 }
 
-void Puts::on(const StampPutAck& ack, Time now, MessageOutbox& outbox) {
+void Puts::on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox) {
   const auto at = puts_.find(ack.request);
   if (at == puts_.end()) return;
-  if (ack.declined) return return_for_typed_value(ack.request, now, outbox);
-  if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), now, outbox);
+  if (ack.declined) return return_for_typed_value(ack.request, moment, outbox);
+  if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), moment, outbox);
   at->second.on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
-  advance(ack.request, now, outbox);
+  advance(ack.request, moment, outbox);
 }
 
 // Answers that are counted together are of one epoch. Once the client has his answer, who holds the record
 // holds it.
-void Puts::replicate_anew(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Puts::replicate_anew(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
   auto& replicating = std::get<Replicating>(put.stage());
   const std::vector<NodeId> holders = replicating.copies.held_by();
-  replicating.copies = copies_of(put, now);
+  replicating.copies = copies_of(put, moment.now);
   if (replicating.answered) {
     for (const NodeId holder : holders) replicating.copies.on_held(holder);
   }
   // The stamp's acknowledgement is for the number that the request had before.
   const NodeId self = environment_.settings.self;
   if (replicating.copies.awaits_owner(self)) send_copy(self, request, put, outbox);
-  send_out(request, put, now, outbox);
-  advance(request, now, outbox);
+  send_out(request, put, moment, outbox);
+  advance(request, moment, outbox);
 }
 
-bool Puts::linger(PutRequest& put, Time now, MessageOutbox& outbox) {
+bool Puts::linger(PutRequest& put, Moment moment, MessageOutbox& outbox) {
   auto& replicating = std::get<Replicating>(put.stage());
   if (!environment_.settings.hints || replicating.copies.settled()) return false;
   const size_t bytes = lingering_bytes_of(put);
   if (lingering_ >= kLingeringMax || lingering_bytes_ + bytes > kLingeringBytesMax) {
     environment_.statistics.count_not_waited_for();
     for (const PutCopies::Hint& hint : replicating.copies.ask_keepers(
-             environment_.view, put.asked().place.partition, now, /*at_once=*/true)) {
+             environment_.view, put.asked().place.partition, moment.now, /*at_once=*/true)) {
       send_hint(hint, /*request=*/0, put, outbox);
     }
     return false;

@@ -9,6 +9,7 @@
 #include "replication/coordinator/operation_table.h"
 #include "replication/coordinator/request_statistics.h"
 #include "replication/protocol/arrival.h"
+#include "replication/protocol/core.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_numbers.h"
 #include "replication/protocol/ring_view.h"
@@ -36,6 +37,7 @@ struct CoordinatorSettings {
   bool spread_gets = true;
   const RetiredBoots* retired = nullptr;  // the node's list, by which the marks in answers are read
   ProgramRunner* programs = nullptr;
+  OwnReplica* replica = nullptr;
 };
 
 struct RequestEnvironment {

@@ -1,5 +1,7 @@
 // The events that a node passes to every protocol core of its data plane. A core overrides those that concern
 // it. The class Life (node/data_plane/life.h) lists the cores once, and calls them in that order.
+//
+// A core receives a message by declaring on([NodeId from,] Body, Moment, MessageOutbox&).
 #pragma once
 
 #include "base/ring/cluster_view.h"
@@ -27,6 +29,15 @@ class ProtocolCore {
   virtual void on_boot(NodeId, Moment, MessageOutbox&) {}
   // Answers all requests that are under way, because this node can't finish them.
   virtual void fail_all(const Status& /*why*/, Time /*now*/, MessageOutbox&) {}
+};
+
+// The coordinator calls its own node's replica through this interface. The replica does no I/O. It answers
+// with PutStamped and StampPutAck, which come later if the key must be read first.
+class OwnReplica {
+ public:
+  virtual ~OwnReplica() = default;
+
+  virtual void on(StampPut&& put, Moment moment, MessageOutbox& outbox) = 0;
 };
 
 }  // namespace ringkv

@@ -35,6 +35,8 @@ struct WholeKey;
 // Those of what converges in the background have the top bit, those of clients' requests don't.
 using RequestNumber = uint64_t;
 inline constexpr RequestNumber kBackground = RequestNumber{1} << 63;
+// The reads of consistent keys have this bit.
+inline constexpr RequestNumber kOfRegisters = RequestNumber{1} << 62;
 
 // Encoded records go to several nodes, and stay for those that are slow: shared, never copied.
 using SharedBytes = std::shared_ptr<const std::string>;
@@ -57,7 +59,7 @@ enum class OnTyped : uint8_t {
   kDecline,     // It is not made, because another owner stamps the updates of the key.
 };
 
-// To a replica that owns the key: make a new version of it.
+// To the OwnReplica, which owns the key: make a new version of it.
 struct StampPut {
   RequestNumber request = 0;
   Place place;
@@ -455,7 +457,7 @@ struct ClientAnswer {
 
 struct MessageKinds {
   using Variant =
-      std::variant<StampPut, PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply,
+      std::variant<PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply,
                    ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
                    ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
                    RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,

@@ -16,9 +16,9 @@ class RequestNumbers {
  public:
   explicit RequestNumbers(Boot boot) : last_(boot.value * 0x9E3779B97F4A7C15ULL) {}
 
-  // Without the bit of what converges in the background.
+  // The number has none of the bits that route an answer to another core.
   RequestNumber next() {
-    last_ = (last_ + 1) & ~kBackground;
+    last_ = (last_ + 1) & ~(kBackground | kOfRegisters);
     if (last_ == 0) ++last_;  // 0 is nobody's
     return last_;
   }

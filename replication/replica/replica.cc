@@ -84,15 +84,15 @@ size_t Replica::bytes_of(const Change& change) {
   return merge->put.key.size() + place.storage_key.size() + merge->put.record->size();
 }
 
-void Replica::on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(StampPut&& put, Moment moment, MessageOutbox& outbox) {
   store_.prefetch(put.place);
   if (Status status = check_owned(put.place, put.key); !status.ok())
     return refuse(put, std::move(status), outbox);
   drop_unknown_marks(put, store_.retired());
-  take(std::move(put), now, wall_now, outbox);
+  take(std::move(put), moment.now, moment.wall_now, outbox);
 }
 
-void Replica::on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox) {
   if (from != settings_.self) put.place = place_of(settings_.placement, put.bucket, put.key);
   store_.prefetch(put.place);
   Change change(std::in_place_type<Merge>, from, std::move(put));
@@ -112,15 +112,15 @@ void Replica::on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, M
   }
   if (status.ok()) status = check_room_for(merge.put.record->size());
   if (!status.ok()) return refuse(merge, std::move(status), outbox);
-  take(std::move(change), now, wall_now, outbox);
+  take(std::move(change), moment.now, moment.wall_now, outbox);
 }
 
-void Replica::on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(EraseRecord erase, Moment moment, MessageOutbox& outbox) {
   if (erase.request != 0) {
     if (Status status = check_owned(erase.place, ""); !status.ok())
       return refuse(erase, std::move(status), outbox);
   }
-  take(std::move(erase), now, wall_now, outbox);
+  take(std::move(erase), moment.now, moment.wall_now, outbox);
 }
 
 void Replica::on(KeyStep step, Moment moment, MessageOutbox& outbox) {
@@ -649,7 +649,7 @@ void Replica::refuse_change(const Change& change, const Status& status, MessageO
   std::visit([&](const auto& body) { refuse(body, status, outbox); }, change);
 }
 
-void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& outbox) {
+void Replica::on(RecordRead read, Moment moment, MessageOutbox& outbox) {
   const auto at = reads_.find(read.ticket);
   if (at == reads_.end()) return;
   std::variant<LatchRead, Get> purpose = std::move(at->second.purpose);
@@ -666,8 +666,8 @@ void Replica::on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& 
   const LatchRead& latch = std::get<LatchRead>(purpose);
   std::vector<KeyIdentity> waiters;
   if (latch.checked_leaf) waiters = std::move(leaf_waiters_.extract(*latch.checked_leaf).mapped());
-  on_latch_read(latch.key, read, {now, wall_now}, outbox);
-  for (const KeyIdentity& key : waiters) run_latch(key, nullptr, now, wall_now, outbox);
+  on_latch_read(latch.key, read, moment, outbox);
+  for (const KeyIdentity& key : waiters) run_latch(key, nullptr, moment.now, moment.wall_now, outbox);
 }
 
 void Replica::on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment,

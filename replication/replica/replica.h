@@ -24,6 +24,7 @@
 #include <variant>
 #include <vector>
 
+#include "replication/protocol/core.h"
 #include "replication/protocol/messages.h"
 #include "replication/replica/arrival_decision.h"
 #include "replication/replica/bucket_limits.h"
@@ -36,7 +37,7 @@
 
 namespace ringkv {
 
-class Replica {
+class Replica final : public OwnReplica {
  public:
   struct Settings {
     NodeId self;
@@ -66,13 +67,13 @@ class Replica {
   void set_bucket_sizes(BucketSizes sizes) { bucket_sizes_ = std::move(sizes); }
   const BucketSizes& bucket_sizes() const { return bucket_sizes_; }
 
-  void on(StampPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(NodeId from, ReplicaPut&& put, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void on(NodeId from, ReplicaGet&& get, Time now, MessageOutbox& outbox);
-  void on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox);
-  void on(EraseRecord erase, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(StampPut&& put, Moment moment, MessageOutbox& outbox) override;
+  void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox);
+  void on(EraseRecord erase, Moment moment, MessageOutbox& outbox);
   void on(KeyStep step, Moment moment, MessageOutbox& outbox);
-  void on(RecordRead read, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void on(RecordRead read, Moment moment, MessageOutbox& outbox);
   void on(SliceRead read, MessageOutbox& outbox);
 
   // The batch and all before it are on disk.

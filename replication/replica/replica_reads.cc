@@ -77,13 +77,13 @@ Status Replica::not_whole() const {
                          "--accept-loss` serves what is left"));
 }
 
-void Replica::on(NodeId from, ReplicaGet&& get, Time now, MessageOutbox& outbox) {
+void Replica::on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& outbox) {
   if (from != settings_.self) get.place = place_of(settings_.placement, get.bucket, get.key);
   Get waiting{from, std::move(get), {}};
   const ReplicaGet& asked = waiting.get;
   Status refusal = check_key(asked.key);
   if (refusal.ok() && !asked.inspect) refusal = check_owned(asked.place, asked.key);
-  if (refusal.ok() && now >= asked.deadline) {
+  if (refusal.ok() && moment.now >= asked.deadline) {
     refusal = unavailable(cat("key ", display_key(asked.key), ": timed out before it was read"));
   }
   const bool is_whole = wholeness_.is_whole(asked.place.partition) || planted(Plant::kReadUnwhole);
@@ -309,9 +309,9 @@ void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
   }
 }
 
-void Replica::on(NodeId from, ReplicaScan scan, Time now, MessageOutbox& outbox) {
+void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox) {
   Status refusal;
-  if (now >= scan.deadline) refusal = unavailable("timed out before it was read");
+  if (moment.now >= scan.deadline) refusal = unavailable("timed out before it was read");
   const auto lacks = [this](Partition partition) {
     return partition >= settings_.placement.partitions || !wholeness_.is_whole(partition);
   };

@@ -379,11 +379,11 @@ void Watches::take_failure(Number number, Query& query, const Status& why, Time 
 
 // ---- events
 
-void Watches::on_ack(NodeId from, const SubscribeAck& ack, Time now, MessageOutbox& outbox) {
-  read_again(subscriptions_.on_ack(from, ack, now), now, outbox);
+void Watches::on(NodeId from, const SubscribeAck& ack, Moment moment, MessageOutbox& outbox) {
+  read_again(subscriptions_.on_ack(from, ack, moment.now), moment.now, outbox);
 }
 
-void Watches::on_changed(const Changed& changed, Time now, MessageOutbox& outbox) {
+void Watches::on(const Changed& changed, Moment moment, MessageOutbox& outbox) {
   counts_.notices += changed.topics.size();
   Numbers queries;
   for (const Number reader : subscriptions_.on_changed(changed)) {
@@ -393,7 +393,7 @@ void Watches::on_changed(const Changed& changed, Time now, MessageOutbox& outbox
       queries.push_back(reader);
     }
   }
-  read_again(queries, now, outbox);
+  read_again(queries, moment.now, outbox);
 }
 
 // A bucket that was dropped and created again has other topics.

@@ -55,8 +55,8 @@ class Watches final : public ProtocolCore {
   void add(const Requester& requester, const ClientRequest& request, Time now, MessageOutbox& outbox);
   // Takes the reply to a WatchRead. Returns true if waits remain that need the feature to subscribe.
   bool on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox);
-  void on_ack(NodeId from, const SubscribeAck& ack, Time now, MessageOutbox& outbox);
-  void on_changed(const Changed& changed, Time now, MessageOutbox& outbox);
+  void on(NodeId from, const SubscribeAck& ack, Moment moment, MessageOutbox& outbox);
+  void on(const Changed& changed, Moment moment, MessageOutbox& outbox);
 
   // The next three functions answer waits with `why`. end_named() ends those whose names lie in [first,
   // last]. end_polling() ends those that need the feature `watch`.

@@ -170,7 +170,7 @@ void Gets::start(const Requester& requester, GetRequest::Question&& question, Mo
                  MessageOutbox& outbox) {
   Result<GetRequest::Plan> plan = this->plan(question, moment.now);
   if (const auto* waiting = question.as<ForUpdate>(); waiting != nullptr && !plan.ok())
-    return on_read_(waiting->update, plan.status(), false, moment.now, outbox);
+    return on_read_(waiting->update, plan.status(), false, moment, outbox);
   if (!plan.ok() && question.shared_read() != 0)
     return on_shared_read_(question.shared_read(), get_failure(question, plan.status()));
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
@@ -214,13 +214,12 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     }
     const GetRequest::Progress progress = get.progress(view, moment.now);
     if (progress == GetRequest::Progress::kImpossible) {
-      return finish(request, get_failure(get.question(), get.failure(view, "can't be read")), moment.now,
-                    outbox);
+      return finish(request, get_failure(get.question(), get.failure(view, "can't be read")), moment, outbox);
     }
     if (progress == GetRequest::Progress::kWaits) return set_alarm(request, get);
     get.resolve(view.hasher());
   }
-  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment.now, outbox);
+  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment, outbox);
   if (get.is_comparison()) {
     repair(get, request, get.next_repairs(view), outbox);
     return forget(request);
@@ -260,7 +259,7 @@ bool Gets::advance_repair(RequestNumber request, GetRequest& get, Moment moment,
   const auto owners = static_cast<uint32_t>(get.plan().owners.size());
   if (!confirmed && get.plan().read_quorum >= majority_of(owners))
     environment_.statistics.count_unconfirmed();
-  finish(request, get_reply(get, view, confirmed, milliseconds(moment.wall_now)), moment.now, outbox);
+  finish(request, get_reply(get, view, confirmed, milliseconds(moment.wall_now)), moment, outbox);
   return true;
 }
 
@@ -325,16 +324,16 @@ void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   advance(ack.request, moment, outbox);
 }
 
-void Gets::finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox) {
+void Gets::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
   const auto at = gets_.find(request);
   const GetRequest& get = at->second;
   if (const auto* waiting = get.question().as<ForUpdate>()) {
     const RequestNumber update = waiting->update;
     environment_.held_bytes -= get.held_bytes();
     gets_.erase(at);
-    return on_read_(update, std::move(reply.status), false, now, outbox);
+    return on_read_(update, std::move(reply.status), false, moment, outbox);
   }
-  if (!get.is_comparison()) answer(get, std::move(reply), now, outbox);
+  if (!get.is_comparison()) answer(get, std::move(reply), moment.now, outbox);
   forget(request);
 }
 
@@ -356,12 +355,13 @@ void Gets::forget(RequestNumber request) {
   gets_.erase(at);
 }
 
-void Gets::hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox) {
+void Gets::hand_to_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const auto taken = gets_.extract(request);
   const GetRequest& get = taken.mapped();
   environment_.held_bytes -= get.held_bytes();
-  const bool confirmed = get.confirmation(environment_.view, now) == GetRequest::Confirmation::kConfirmed;
-  on_read_(std::get<ForUpdate>(get.question().purpose).update, get.record(), confirmed, now, outbox);
+  const bool confirmed =
+      get.confirmation(environment_.view, moment.now) == GetRequest::Confirmation::kConfirmed;
+  on_read_(std::get<ForUpdate>(get.question().purpose).update, get.record(), confirmed, moment, outbox);
 }
 
 void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
@@ -382,11 +382,11 @@ void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   }
   if (get.is_comparison()) return forget(request);
   if (!get.readable()) {
-    return finish(request, get_failure(get.question(), get.failure(view, "timed out")), moment.now, outbox);
+    return finish(request, get_failure(get.question(), get.failure(view, "timed out")), moment, outbox);
   }
   if (!get.resolved()) get.resolve(view.hasher());
-  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment.now, outbox);
-  finish(request, get_reply(get, view, false, milliseconds(moment.wall_now)), moment.now, outbox);
+  if (get.question().as<ForUpdate>() != nullptr) return hand_to_update(request, moment, outbox);
+  finish(request, get_reply(get, view, false, milliseconds(moment.wall_now)), moment, outbox);
 }
 
 // A copy for an owner of the old ring isn't sent to it any more.
@@ -402,7 +402,7 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
     }
     Result<GetRequest::Plan> plan = this->plan(get.question(), moment.now);
     if (!plan.ok()) {
-      finish(old, get_failure(get.question(), plan.status()), moment.now, outbox);
+      finish(old, get_failure(get.question(), plan.status()), moment, outbox);
       continue;
     }
     const RequestNumber request = environment_.numbers.next();

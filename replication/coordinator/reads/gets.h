@@ -43,8 +43,8 @@ class Gets {
 
   // Gets the merged record of a read for an update, and whether that is confirmed. Such a read repairs
   // nobody, because the update sends the owners its own record.
-  using OnRead = std::function<void(RequestNumber update, Result<Record> read, bool confirmed, Time now,
-                                    MessageOutbox&)>;
+  using OnRead =
+      std::function<void(RequestNumber update, Result<Record> read, bool confirmed, Moment, MessageOutbox&)>;
 
   // Gets the answer of a shared read. It must not call back.
   using OnSharedRead = std::function<void(uint64_t read, ClientReply&& reply)>;
@@ -96,10 +96,10 @@ class Gets {
   void repair(const GetRequest& get, RequestNumber request, const std::vector<NodeId>& owners,
               MessageOutbox& outbox);
   void set_alarm(RequestNumber request, const GetRequest& get);
-  void finish(RequestNumber request, ClientReply&& reply, Time now, MessageOutbox& outbox);
+  void finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox);
   void answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox);
   void forget(RequestNumber request);
-  void hand_to_update(RequestNumber request, Time now, MessageOutbox& outbox);
+  void hand_to_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
   Pace& pace_of(NodeId node) {
     return paces_.try_emplace(node, usual_silence_, usual_far_silence_).first->second;
   }

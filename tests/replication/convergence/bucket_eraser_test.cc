@@ -39,7 +39,7 @@ class BucketEraserTest : public testing::Test {
                                   .record = node.store->encoded(place, key, record).bytes,
                                   .source = Source::kHint,
                                   .deadline = cluster_.now + std::chrono::seconds(5)},
-                       cluster_.now, cluster_.wall_now, outbox);
+                       {cluster_.now, cluster_.wall_now}, outbox);
     });
     cluster_.run();
     cluster_.on_client = nullptr;

@@ -267,7 +267,7 @@ TEST_F(SweeperTest, AKeyThatIsWrittenMeanwhileIsNotCounted) {
   ASSERT_EQ(outbox.envelopes().size(), 1U);
   Message erase = std::move(outbox.envelopes()[0].message);
   MessageOutbox erased;
-  node().replica->on(std::get<EraseRecord>(std::move(erase)), cluster_.now, cluster_.wall_now, erased);
+  node().replica->on(std::get<EraseRecord>(std::move(erase)), {cluster_.now, cluster_.wall_now}, erased);
   EXPECT_TRUE(erased.envelopes().empty());
   run_for(milliseconds(400));
   ASSERT_NE(cluster_.answer(request), nullptr);
@@ -408,7 +408,7 @@ TEST_F(SweeperOfThree, TombstonesThatWentOnSomeNodesOnlyComeBackOnNone) {
       const auto parts = parse_storage_key(storage_key);
       const Place place = cluster_.place(std::string(parts->key));
       MessageOutbox outbox;
-      node(number).replica->on(EraseRecord{place, storage_key}, cluster_.now, cluster_.wall_now, outbox);
+      node(number).replica->on(EraseRecord{place, storage_key}, {cluster_.now, cluster_.wall_now}, outbox);
     }
   }
   cluster_.run();

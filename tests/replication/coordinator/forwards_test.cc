@@ -321,7 +321,7 @@ TEST(Forwards, AQuestionToANodeByNameIsHandedOnAndUnavailableWhereItCanNotBeReac
   MessageOutbox outbox;
   ForwardedReply reply{std::get<ForwardedRequest>(asked).request, {}};
   reply.reply.body = Statistics{{"keys", 7}};
-  cluster.node(1).coordinator->on(reply, cluster.now, cluster.wall_now, outbox);
+  cluster.node(1).coordinator->on(reply, {cluster.now, cluster.wall_now}, outbox);
   const auto& answer = std::get<ClientAnswer>(outbox.envelopes().at(0).message);
   EXPECT_EQ(answer.requester.request, 1000U);
   EXPECT_EQ(get_body<Statistics>(answer.reply.body).at("keys"), 7);
@@ -346,7 +346,7 @@ TEST(Forwards, AQuestionIsAskedAgainIfTheNewerRingArrivedBeforeItsRefusal) {
   refusal.reply.status = {StatusCode::kStaleEpoch, "the request was routed with an older ring"};
   refusal.reply.epoch = next.epoch();
   MessageOutbox second;
-  coordinator.on(refusal, cluster.now, cluster.wall_now, second);
+  coordinator.on(refusal, {cluster.now, cluster.wall_now}, second);
 
   ASSERT_EQ(second.envelopes().size(), 1U);
   EXPECT_EQ(second.envelopes()[0].to, NodeId{2});

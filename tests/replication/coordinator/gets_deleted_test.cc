@@ -29,7 +29,7 @@ struct Deleted {
     for (const uint64_t number : at) {
       const Place place = cluster.place(key);
       MessageOutbox outbox;
-      cluster.node(number).replica->on(EraseRecord{place, place.storage_key}, cluster.now, cluster.wall_now,
+      cluster.node(number).replica->on(EraseRecord{place, place.storage_key}, {cluster.now, cluster.wall_now},
                                        outbox);
       cluster.run();
       EXPECT_EQ(cluster.stored(number, key), Record()) << number;
@@ -156,7 +156,7 @@ TEST(GetsDeleted, ARepairThatWasDecidedBeforeThePurgeBringsNothingBack) {
   for (const auto& node : cluster.nodes) {
     const Place place = cluster.place(key);
     MessageOutbox outbox;
-    node->replica->on(EraseRecord{place, place.storage_key}, cluster.now, cluster.wall_now, outbox);
+    node->replica->on(EraseRecord{place, place.storage_key}, {cluster.now, cluster.wall_now}, outbox);
   }
   cluster.run();
   cluster.in_flight = late;

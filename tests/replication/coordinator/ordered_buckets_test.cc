@@ -178,7 +178,7 @@ TEST_F(OrderedBucket, AReverseRangeDoesNotShowWhatIsErasedWhileItReads) {
   const auto erase = [&](const std::string& key) {
     const Place place = cluster_.place(key, kStored);
     MessageOutbox outbox;
-    owner.replica->on(EraseRecord{place, place.storage_key}, cluster_.now, cluster_.wall_now, outbox);
+    owner.replica->on(EraseRecord{place, place.storage_key}, {cluster_.now, cluster_.wall_now}, outbox);
     cluster_.commit(owner);
     EXPECT_EQ(cluster_.stored(node_at(0), key, kStored), Record());
   };

@@ -89,7 +89,7 @@ TEST_F(ReplicaFloor, AValueThatWasReadBeforeItsDeleteIsNotToldWithTheContextOfTh
   ASSERT_TRUE(is_absent());
 
   MessageOutbox outbox;
-  replica_->on(std::move(read), kNow, kWallNow, outbox);
+  replica_->on(std::move(read), {kNow, kWallNow}, outbox);
   carry(outbox);
 
   EXPECT_EQ(sample::values_of(reply().record), Values{"v"});
@@ -160,7 +160,7 @@ TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
     MessageOutbox outbox;
     replica_->on(
         StampPut{.request = ++request_, .place = StoreFixture::place(key), .key = key, .deadline = kDeadline},
-        kNow, kWallNow, outbox);
+        {kNow, kWallNow}, outbox);
   }
   commit();
 
@@ -170,7 +170,7 @@ TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
   size_t keys = 0, pages = 0;
   for (bool at_end = false; !at_end; ++pages) {
     MessageOutbox outbox;
-    replica_->on(kOther, ReplicaScan(scan), kNow, outbox);
+    replica_->on(kOther, ReplicaScan(scan), {kNow}, outbox);
     carry(outbox);
     read_disk();
     const ReplicaScanReply& page = *last<ReplicaScanReply>();
@@ -206,8 +206,8 @@ TEST_F(ReplicaFloor, AnswersOfScansDoNotPileUpBehindACommitThatHangs) {
     const std::vector<Partition> partitions = {StoreFixture::place("k").partition};
     replica_->on(
         kOther,
-        ReplicaScan{.partitions = partitions, .records_max = 1, .values = true, .deadline = kDeadline}, kNow,
-        outbox);
+        ReplicaScan{.partitions = partitions, .records_max = 1, .values = true, .deadline = kDeadline},
+        {kNow}, outbox);
     carry(outbox);
     read_disk();
   };
@@ -236,8 +236,8 @@ TEST_F(ReplicaFloor, ASmallAnswerWaitsBesideLargeOnesThatExceedTheLimit) {
     MessageOutbox outbox;
     replica_->on(
         kOther,
-        ReplicaScan{.partitions = {partition}, .records_max = 1, .values = true, .deadline = kDeadline}, kNow,
-        outbox);
+        ReplicaScan{.partitions = {partition}, .records_max = 1, .values = true, .deadline = kDeadline},
+        {kNow}, outbox);
     carry(outbox);
     read_disk();
   }

@@ -46,14 +46,14 @@ class ReplicaMerge : public testing::Test {
   }
   void send(ReplicaPut put) {
     MessageOutbox outbox;
-    replica_->on(kOther, std::move(put), kNow, 1, outbox);
+    replica_->on(kOther, std::move(put), {kNow, 1}, outbox);
     carry(outbox);
   }
   ReplicaGetReply get(bool digest) {
     MessageOutbox outbox;
     replica_->on(kOther,
-                 ReplicaGet{.request = ++request_, .key = "k", .digest = digest, .deadline = kDeadline}, kNow,
-                 outbox);
+                 ReplicaGet{.request = ++request_, .key = "k", .digest = digest, .deadline = kDeadline},
+                 {kNow}, outbox);
     return std::get<ReplicaGetReply>(outbox.envelopes().at(0).message);
   }
 
@@ -303,7 +303,7 @@ TEST_F(ReplicaMerge, OfARecordThatClaimsTheFutureOfThisLifeEndsItsStampsHonestly
   replica_->on(
       StampPut{
           .request = 7, .place = StoreFixture::place("k"), .key = "k", .value = "w", .deadline = kDeadline},
-      kNow, 1, outbox);
+      {kNow, 1}, outbox);
   EXPECT_EQ(std::get<StampPutAck>(outbox.envelopes().at(0).message).status.code(), StatusCode::kCorruption);
 }
 
@@ -336,7 +336,7 @@ TEST_F(ReplicaMerge, ReadsThatWaitHaveABound) {
   begin_commit();
   MessageOutbox outbox;
   for (RequestNumber request = 1; request <= 3; ++request) {
-    replica_->on(kOther, ReplicaGet{.request = request, .key = "k", .deadline = kDeadline}, kNow, outbox);
+    replica_->on(kOther, ReplicaGet{.request = request, .key = "k", .deadline = kDeadline}, {kNow}, outbox);
   }
   ASSERT_EQ(outbox.envelopes().size(), 1U);
   const auto& reply = std::get<ReplicaGetReply>(outbox.envelopes()[0].message);

@@ -115,7 +115,7 @@ TEST(Replica, WhatWaitsWhileTheRingChangesIsRefusedIfItCameByTheRingBefore) {
                                   .record = node.store->encoded(place, "k", record).bytes,
                                   .source = source,
                                   .deadline = cluster.now + std::chrono::seconds(5)},
-                       cluster.now, cluster.wall_now, outbox);
+                       {cluster.now, cluster.wall_now}, outbox);
     });
   };
   node.disk->set_blocking_share(1, 1);  // the first waits for the disk, and the others for it
@@ -194,7 +194,7 @@ TEST(Replica, WhatAWorkerHasReadBeforeAPutIsNotAnsweredAfterIt) {
   peer.fixture.disk.set_blocking_share(0, 1);
   peer.put("k", "2");
   MessageOutbox outbox;
-  peer.replica->on(RecordRead{ticket, {}, before}, peer.now, peer.wall_now, outbox);
+  peer.replica->on(RecordRead{ticket, {}, before}, {peer.now, peer.wall_now}, outbox);
   EXPECT_EQ(peer.get("k").values, Values{"2"});
 }
 
@@ -397,7 +397,7 @@ TEST(Replica, AStampThatWaitsWhileItsKeyMovesAwayMayBeTriedElsewhere) {
   MessageOutbox outbox;
   node.replica->on(
       StampPut{.request = 1, .place = RoundFixture::place("k"), .key = "k", .deadline = Time::max()},
-      cluster.now, cluster.wall_now, outbox);
+      {cluster.now, cluster.wall_now}, outbox);
   RingDescription next = cluster.ring.description();
   ++next.epoch;
   next.replicas = 1;

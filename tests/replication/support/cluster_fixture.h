@@ -206,7 +206,7 @@ class ClusterFixture {
     if (!node.up) return false;
     const Moment moment{now, wall_now};
     bool some = read_disk(node, node.reads, [&](RecordRead read, MessageOutbox& outbox) {
-      node.replica->on(std::move(read), now, wall_now, outbox);
+      node.replica->on(std::move(read), {now, wall_now}, outbox);
     });
     some |= read_disk(node, node.slices, [&](SliceRead read, MessageOutbox& outbox) {
       node.replica->on(std::move(read), outbox);
@@ -438,7 +438,8 @@ class ClusterFixture {
                                                             .hints = hint_budget_bytes_ > 0,
                                                             .token = placement_.token,
                                                             .coalesce_gets = relieves_hot_keys_,
-                                                            .spread_gets = relieves_hot_keys_},
+                                                            .spread_gets = relieves_hot_keys_,
+                                                            .replica = node.replica.get()},
                                       *node.ring);
   }
 

@@ -15,28 +15,26 @@ namespace ringkv {
 inline bool dispatch(NodeId from, Message& message, Moment moment, Replica& replica, Coordinator& coordinator,
                      MessageOutbox& outbox) {
   const auto [now, wall_now] = moment;
-  if (auto* body = std::get_if<StampPut>(&message)) {
-    replica.on(std::move(*body), now, wall_now, outbox);
-  } else if (auto* body = std::get_if<ReplicaPut>(&message)) {
-    replica.on(from, std::move(*body), now, wall_now, outbox);
+  if (auto* body = std::get_if<ReplicaPut>(&message)) {
+    replica.on(from, std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ReplicaGet>(&message)) {
-    replica.on(from, std::move(*body), now, outbox);
+    replica.on(from, std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ReplicaScan>(&message)) {
-    replica.on(from, std::move(*body), now, outbox);
+    replica.on(from, std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<EraseRecord>(&message)) {
-    replica.on(std::move(*body), now, wall_now, outbox);
+    replica.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<PutStamped>(&message)) {
-    coordinator.on(std::move(*body), now, outbox);
+    coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<StampPutAck>(&message)) {
-    coordinator.on(*body, now, outbox);
+    coordinator.on(*body, moment, outbox);
   } else if (auto* body = std::get_if<ReplicaPutAck>(&message)) {
-    coordinator.on(*body, now, wall_now, outbox);
+    coordinator.on(*body, moment, outbox);
   } else if (auto* body = std::get_if<ReplicaGetReply>(&message)) {
-    coordinator.on(std::move(*body), now, wall_now, outbox);
+    coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ReplicaScanReply>(&message)) {
-    coordinator.on(std::move(*body), now, wall_now, outbox);
+    coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ForwardedReply>(&message)) {
-    coordinator.on(std::move(*body), now, wall_now, outbox);
+    coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ForwardedRequest>(&message)) {
     const Arrival arrival{.requester = {.request = body->request, .forwarded_by = from},
                           .deadline = body->deadline,

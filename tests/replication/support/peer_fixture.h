@@ -44,10 +44,11 @@ class PeerFixture {
     replica = std::make_unique<Replica>(
         Replica::Settings{.self = kSelf, .placement = {.partitions = kTestPartitions}}, ring, *fixture.store,
         *hints, wholeness);
-    coordinator = std::make_unique<Coordinator>(
-        Coordinator::Settings{
-            .self = kSelf, .boot = fixture.store->actor().boot, .bounds = {.requests_max = 100}},
-        ring);
+    coordinator = std::make_unique<Coordinator>(Coordinator::Settings{.self = kSelf,
+                                                                      .boot = fixture.store->actor().boot,
+                                                                      .bounds = {.requests_max = 100},
+                                                                      .replica = replica.get()},
+                                                ring);
     waiting.clear();
     answers.clear();
   }
@@ -102,7 +103,7 @@ class PeerFixture {
   void read_disk() {
     for (ReadRecord& read : std::exchange(reads, {})) {
       MessageOutbox outbox;
-      replica->on(read_from(*fixture.engine, read), now, wall_now, outbox);
+      replica->on(read_from(*fixture.engine, read), {now, wall_now}, outbox);
       carry(outbox);
     }
   }

@@ -192,7 +192,7 @@ class QuorumExploration {
     const Place place = StoreFixture::place(random_key());
     MessageOutbox outbox;
     if (!is_up(at)) return;
-    cluster_.node(at).replica->on(EraseRecord{place, place.storage_key}, cluster_.now, cluster_.wall_now,
+    cluster_.node(at).replica->on(EraseRecord{place, place.storage_key}, {cluster_.now, cluster_.wall_now},
                                   outbox);
     cluster_.carry(cluster_.node(at), outbox);
   }

@@ -50,7 +50,7 @@ class ReplicaFloor : public testing::Test {
                             .sync = sync,
                             .deadline = kDeadline,
                             .floor = std::move(floor)},
-                 kNow, kWallNow, outbox);
+                 {kNow, kWallNow}, outbox);
     carry(outbox);
   }
   void stamp(const std::string& bytes, std::optional<CausalContext> seen = std::nullopt) {
@@ -61,13 +61,13 @@ class ReplicaFloor : public testing::Test {
                           .value = bytes,
                           .context = std::move(seen),
                           .deadline = kDeadline},
-                 kNow, kWallNow, outbox);
+                 {kNow, kWallNow}, outbox);
     carry(outbox);
   }
   void erase(WallMicros wall_now = kWallNow) {
     MessageOutbox outbox;
     const Place place = StoreFixture::place("k");
-    replica_->on(EraseRecord{place, place.storage_key}, kNow, wall_now, outbox);
+    replica_->on(EraseRecord{place, place.storage_key}, {kNow, wall_now}, outbox);
     carry(outbox);
   }
   void ask(ReplicaGet get) {
@@ -75,7 +75,7 @@ class ReplicaFloor : public testing::Test {
     get.key = "k";
     get.deadline = kDeadline;
     MessageOutbox outbox;
-    replica_->on(kOther, std::move(get), kNow, outbox);
+    replica_->on(kOther, std::move(get), {kNow}, outbox);
     carry(outbox);
   }
   void scan(bool with_floors = false) {
@@ -86,7 +86,7 @@ class ReplicaFloor : public testing::Test {
                              .records_max = 100,
                              .with_floors = with_floors,
                              .deadline = kDeadline},
-                 kNow, outbox);
+                 {kNow}, outbox);
     carry(outbox);
   }
 
@@ -104,7 +104,7 @@ class ReplicaFloor : public testing::Test {
   void read_disk() {
     for (const ReadRecord& read : std::exchange(reads_, {})) {
       MessageOutbox outbox;
-      replica_->on(read_from(*fixture_.engine, read), kNow, kWallNow, outbox);
+      replica_->on(read_from(*fixture_.engine, read), {kNow, kWallNow}, outbox);
       carry(outbox);
     }
     for (const ReadSlice& read : std::exchange(slices_, {})) answer(read_from(*fixture_.engine, read));

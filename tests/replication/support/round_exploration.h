@@ -173,7 +173,7 @@ class RoundExploration {
                                 .value = tombstone ? "" : "v" + std::to_string(request),
                                 .context = std::move(context),
                                 .deadline = cluster_.now + std::chrono::seconds(5)},
-                       cluster_.now, cluster_.wall_now, outbox);
+                       {cluster_.now, cluster_.wall_now}, outbox);
     });
   }
 
@@ -200,7 +200,7 @@ class RoundExploration {
                                     .key = key,
                                     .with_floor = with_floor,
                                     .deadline = cluster_.now + std::chrono::seconds(5)},
-                         cluster_.now, outbox);
+                         {cluster_.now}, outbox);
       });
     }
   }

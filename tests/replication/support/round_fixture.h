@@ -254,7 +254,7 @@ class RoundFixture {
                               .value = value,
                               .context = std::move(context),
                               .deadline = now + std::chrono::seconds(5)},
-                     now, wall_now, outbox);
+                     {now, wall_now}, outbox);
     });
     return {at.store->actor(), at.store->counter()};
   }
@@ -295,7 +295,7 @@ class RoundFixture {
                                 .record = at.store->encoded(where, key, record).bytes,
                                 .source = source,
                                 .deadline = now + std::chrono::seconds(5)},
-                     now, wall_now, outbox);
+                     {now, wall_now}, outbox);
     });
     run();
   }
@@ -388,11 +388,11 @@ class RoundFixture {
   template <class Body>
   void on(Node& to, NodeId from, Body& body, MessageOutbox& outbox) {
     if constexpr (std::is_same_v<Body, ReplicaPut>) {
-      to.replica->on(from, Body(body), now, wall_now, outbox);
+      to.replica->on(from, Body(body), {now, wall_now}, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaGet>) {
-      to.replica->on(from, Body(body), now, outbox);
+      to.replica->on(from, Body(body), {now}, outbox);
     } else if constexpr (std::is_same_v<Body, EraseRecord>) {
-      to.replica->on(Body(body), now, wall_now, outbox);
+      to.replica->on(Body(body), {now, wall_now}, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaPutAck>) {
       if ((body.request & kBackground) != 0) to.convergence->on(body, moment(), outbox);
       if ((body.request & kBackground) == 0 && on_client) on_client(to, {from, to.id, body});
@@ -415,7 +415,7 @@ class RoundFixture {
 
   void answer_read(Node& node, Message& message, MessageOutbox& outbox) {
     if (auto* read = std::get_if<ReadRecord>(&message)) {
-      node.replica->on(read_from(*node.engine, *read), now, wall_now, outbox);
+      node.replica->on(read_from(*node.engine, *read), {now, wall_now}, outbox);
     } else if (auto* read = std::get_if<ReadRange>(&message)) {
       RangeRead result{read->ticket, {}, {}};
       if (slice_bytes_max != 0) read->step.bytes_max = slice_bytes_max;

@@ -49,7 +49,7 @@ class WatchesOfOneNode : public testing::Test {
   void take(const Message& message) {
     if (const auto* subscribe = std::get_if<Subscribe>(&message))
       subscribers_.on_subscribe(kSelf, *subscribe, now_, outbox_);
-    if (const auto* ack = std::get_if<SubscribeAck>(&message)) watches_.on_ack(kSelf, *ack, now_, outbox_);
+    if (const auto* ack = std::get_if<SubscribeAck>(&message)) watches_.on(kSelf, *ack, {now_}, outbox_);
     if (const auto* read = std::get_if<WatchRead>(&message)) reads_.push_back(*read);
     if (const auto* answer = std::get_if<WatchAnswer>(&message)) {
       for (const Requester& requester : answer->requesters) answered_.push_back(requester.request);
