@@ -185,6 +185,9 @@ RINGKV_PLANT(kFailHttpRepetition, "fail-http-repetition", "a repeated HTTP write
 RINGKV_PLANT(kTakeForeignFirstTry, "take-foreign-first-try", "a node takes a first try whose id names another boot",
              "simulation:ChosenOperationId.OfAnotherBootIsRefusedSoThatItsRepetitionAppliesOnce")
 
+RINGKV_PLANT(kIgnoreGeneration, "ignore-generation", "a late message reaches the next request of its slot",
+             "simulation:LateAnswers.DoNotReachLaterRequests")
+
 // Sentinel
 RINGKV_PLANT(kNameUnreachableMaster, "name-unreachable-master", "a sentinel names a member that it can't reach",
              "simulation:Sentinel.NamesAnotherNodeWhileTheMasterIsFrozen")

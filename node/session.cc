@@ -13,7 +13,7 @@ const ClientPut& put_of(const ClientRequest& request) { return std::get<ClientPu
 Session::Session(uint64_t random_bits, const Clock& clock, RequestService& service)
     : clock_(clock), service_(service), operation_ids_(random_bits) {}
 
-void Session::submit(ClientRequest request, Done done) {
+void Session::submit(ClientRequest&& request, Done&& done) {
   const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
   if (!key) return service_.submit(caller_, std::move(request), std::move(done));
   auto* put = std::get_if<ClientPut>(&request.body);
@@ -21,14 +21,13 @@ void Session::submit(ClientRequest request, Done done) {
 
   const Number number = ++last_number_;
   if (!put->operation) put->operation = operation_ids_.next();
+  if (!put->traits().is_ordered || order_.enter(key->identity, number))
+    return begin(*key, std::move(request), std::move(done));
   const Time deadline = clock_.now() + request.timeout;
-  Write write{std::move(request), std::move(done), *key, deadline};
-  if (!put_of(write.request).traits().is_ordered || order_.enter(key->identity, number))
-    return begin(std::move(write));
-  wait(number, std::move(write));
+  wait(number, {std::move(request), std::move(done), *key, deadline});
 }
 
-void Session::get(const SeenContexts::Key& key, ClientRequest request, Done done) {
+void Session::get(const SeenContexts::Key& key, ClientRequest&& request, Done&& done) {
   std::string offered = seen_.offer(key.identity, request);
   service_.submit(caller_, std::move(request),
                   [this, key, offered = std::move(offered), done = std::move(done)](ClientReply reply) {
@@ -58,19 +57,18 @@ Session::Write Session::end_waiting(Number number) {
   return write;
 }
 
-void Session::begin(Write write) {
-  auto& put = std::get<ClientPut>(write.request.body);
-  if (put.wants_seen()) put.seen = seen_.seen(write.key.identity);
-  auto on_reply = [this, key = write.key, operation = put.operation, first_tried = put.first_tried,
-                   is_ordered = put.traits().is_ordered,
-                   offered = seen_.offer(write.key.identity, write.request),
-                   done = std::move(write.done)](ClientReply reply) {
+void Session::begin(const SeenContexts::Key& key, ClientRequest&& request, Done&& done) {
+  auto& put = std::get<ClientPut>(request.body);
+  if (put.wants_seen()) put.seen = seen_.seen(key.identity);
+  auto on_reply = [this, key, operation = put.operation, first_tried = put.first_tried,
+                   is_ordered = put.traits().is_ordered, offered = seen_.offer(key.identity, request),
+                   done = std::move(done)](ClientReply reply) {
     seen_.note(key, reply, offered);
     name_operation(reply, operation, first_tried);
     done(std::move(reply));
     if (is_ordered) begin_next(key.identity);
   };
-  service_.submit(caller_, std::move(write.request), std::move(on_reply));
+  service_.submit(caller_, std::move(request), std::move(on_reply));
 }
 
 // Not recursive, however many the node refuses at once.
@@ -83,7 +81,7 @@ void Session::begin_next(const KeyIdentity& key) {
     Write write = std::move(due_.front());
     due_.pop_front();
     write.request.timeout = std::max(Duration(1), write.deadline - clock_.now());
-    begin(std::move(write));
+    begin(write.key, std::move(write.request), std::move(write.done));
   }
   beginning_ = false;
 }

@@ -24,7 +24,7 @@ namespace ringkv {
 
 class Session {
  public:
-  using Done = RequestService::Done;
+  using Done = std::function<void(ClientReply)>;
 
   // Of writes behind another of their key; more: OVERLOADED. The node bounds the others.
   static constexpr size_t kWaitingMax = 10'000;
@@ -33,7 +33,7 @@ class Session {
   // `random_bits` go into its operation ids.
   Session(uint64_t random_bits, const Clock& clock, RequestService& service);
 
-  void submit(ClientRequest request, Done done);
+  void submit(ClientRequest&& request, Done&& done);
   // Gives up writes whose time has passed behind another.
   void on_tick(Time now);
   bool has_waiting() const { return !waiting_.empty(); }
@@ -47,10 +47,10 @@ class Session {
     Time deadline;
   };
 
-  void get(const SeenContexts::Key& key, ClientRequest request, Done done);
+  void get(const SeenContexts::Key& key, ClientRequest&& request, Done&& done);
   void wait(Number number, Write write);
   Write end_waiting(Number number);
-  void begin(Write write);
+  void begin(const SeenContexts::Key& key, ClientRequest&& request, Done&& done);
   void begin_next(const KeyIdentity& key);
 
   const Caller caller_ = this_process();

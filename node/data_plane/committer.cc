@@ -28,11 +28,12 @@ void Committer::on_turn_end() {
   is_writing_ = true;
   began_at_ = clock_.now();
   committing_.swap(waiting_);
-  auto commit = std::make_shared<Commit>(store_.take());
-  stalls_.on_write_begun(commit->bytes);
-  sync_due_at_ = commit->sync ? Time::max() : std::min(sync_due_at_, began_at_ + kBufferedSyncDelay);
-  if (!commit->sync && commit->batch->bytes() <= kBriefBatchBytesMax) return write_briefly(commit);
-  write_on_commit_thread(commit);
+  const auto write = std::make_shared<Write>(Write{store_.take()});
+  const Commit& commit = write->commit;
+  stalls_.on_write_begun(commit.bytes);
+  sync_due_at_ = commit.sync ? Time::max() : std::min(sync_due_at_, began_at_ + kBufferedSyncDelay);
+  if (!commit.sync && commit.batch->bytes() <= kBriefBatchBytesMax) return write_briefly(write);
+  write_on_commit_thread(write);
 }
 
 void Committer::abandon() {
@@ -41,23 +42,23 @@ void Committer::abandon() {
   committing_.clear();
 }
 
-void Committer::write_briefly(const std::shared_ptr<Commit>& commit) {
-  auto status = std::make_shared<std::optional<Status>>();
-  jobs_.run_brief([commit, status](Engine& engine) { *status = engine.write_unless_stalled(*commit->batch); },
-                  [this, commit, status] {
-                    if (*status || is_abandoned_) return on_written(*commit, status->value_or(Status()));
-                    write_on_commit_thread(commit);
-                  });
+void Committer::write_briefly(const std::shared_ptr<Write>& write) {
+  jobs_.run_brief(
+      [write](Engine& engine) { write->status = engine.write_unless_stalled(*write->commit.batch); },
+      [this, write] {
+        if (write->status || is_abandoned_)
+          return on_written(write->commit, write->status.value_or(Status()));
+        write_on_commit_thread(write);
+      });
 }
 
-void Committer::write_on_commit_thread(const std::shared_ptr<Commit>& commit) {
-  auto status = std::make_shared<Status>();
+void Committer::write_on_commit_thread(const std::shared_ptr<Write>& write) {
   jobs_.run(
       Lane::kCommit,
-      [commit, status](Engine& engine) {
-        *status = engine.write(*commit->batch, commit->sync && !planted(Plant::kSkipFsync));
+      [write](Engine& engine) {
+        write->status = engine.write(*write->commit.batch, write->commit.sync && !planted(Plant::kSkipFsync));
       },
-      [this, commit, status] { on_written(*commit, std::move(*status)); });
+      [this, write] { on_written(write->commit, write->status.value_or(Status())); });
 }
 
 // Other batches don't count, or the members would keep each other busy with storing their numbers.

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -68,9 +69,13 @@ class Committer {
 
  private:
   using Waiting = std::variant<Outgoing, std::function<void()>>;
+  struct Write {
+    Commit commit;
+    std::optional<Status> status = {};  // It stays empty if a brief write would have stalled.
+  };
 
-  void write_briefly(const std::shared_ptr<Commit>& commit);
-  void write_on_commit_thread(const std::shared_ptr<Commit>& commit);
+  void write_briefly(const std::shared_ptr<Write>& write);
+  void write_on_commit_thread(const std::shared_ptr<Write>& write);
   void on_written(const Commit& commit, Status status);
   void note_progress(const Commit& commit);
 

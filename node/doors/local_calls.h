@@ -8,9 +8,9 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "base/requests/client_message.h"
+#include "base/slot_table.h"
 #include "base/time.h"
 #include "node/doors/request_counts.h"
 
@@ -39,7 +39,6 @@ class LocalCalls {
  private:
   struct Call {
     Done done;
-    Time deadline;
     RequestTicket ticket;
     ListenerId counted_door = kNoListener;
     bool is_read = false;
@@ -53,9 +52,8 @@ class LocalCalls {
   void give_up(Time due_by, std::string_view why);
 
   RequestCounts& counts_;
-  std::unordered_map<uint64_t, Call> calls_;
+  SlotTable<Call> calls_;
   uint64_t last_number_ = 0;
-  Time none_due_before_ = Time::max();  // It saves a walk over thousands of waits on each tick.
 };
 
 }  // namespace ringkv

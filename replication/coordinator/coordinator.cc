@@ -474,20 +474,20 @@ void Coordinator::on_link_restored(NodeId node, Moment moment, MessageOutbox& ou
 }
 
 void Coordinator::tick(Moment moment, MessageOutbox& outbox) {
+  puts_.tick(moment, outbox);
+  gets_.tick(moment, outbox);
   RequestNumbers& numbers = environment_.numbers;
   for (const RequestNumber request : numbers.take_due(moment.now)) wake(request, moment, outbox);
   shared_gets_.tick(moment, outbox);
-  if (numbers.alarms() > 4 * (under_way() + puts_.lingering()) + 16'384) {
+  if (numbers.alarms() > 4 * under_way() + 16'384) {
     numbers.forget_alarms_unless([this](RequestNumber request) {
-      return puts_.contains(request) || gets_.contains(request) || scans_.contains(request) ||
-             forwards_.contains(request);
+      return gets_.contains(request) || scans_.contains(request) || forwards_.contains(request);
     });
   }
   environment_.operations.tick(moment.now);
 }
 
 void Coordinator::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  puts_.wake(request, moment, outbox);
   gets_.wake(request, moment, outbox);
   scans_.wake(request, moment, outbox);
   forwards_.expire(request, moment.now, outbox);

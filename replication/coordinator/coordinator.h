@@ -105,7 +105,8 @@ class Coordinator final : public ProtocolCore {
   void tick(Moment moment, MessageOutbox& outbox) override;
   // Before this time, tick() has no request to look at.
   Time tick_due_at() const override {
-    return under_way() > 0 ? Time::min() : environment_.numbers.next_alarm_at();
+    if (under_way() > 0) return Time::min();
+    return std::min({puts_.tick_due_at(), gets_.tick_due_at(), environment_.numbers.next_alarm_at()});
   }
 
   // The store has failed: whatever was stamped may or may not be on disk.

@@ -95,6 +95,9 @@ class PutRequest {
   // The put as it came. It is kept while the put may still have to go to another owner.
   std::unique_ptr<ClientPut>& original() { return original_; }
 
+  // The times before its deadline at which it must be looked at, apart from the earliest.
+  std::vector<Time>& later_alarms() { return later_alarms_; }
+
   OwnerFailures& failures() { return failures_; }
   const OwnerFailures& failures() const { return failures_; }
 
@@ -107,6 +110,7 @@ class PutRequest {
   std::vector<Requester> requesters_;
   Time started_;
   Stage stage_;
+  std::vector<Time> later_alarms_;
   OwnerFailures failures_;
   std::unique_ptr<ClientPut> original_;
   std::string outcome_;

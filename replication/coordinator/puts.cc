@@ -62,23 +62,25 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   draft->stamp.on_typed = on_typed;
 
   environment_.held_bytes += bytes;
-  PutRequest begun(arrival.requester,
-                   {.bucket = draft->stamp.bucket,
-                    .key = std::move(put.key),
-                    .place = std::move(place),
-                    .conflict = draft->stamp.conflict,
-                    .w = put.w,
-                    .primary = put.primary,
-                    .sync = draft->stamp.sync,
-                    .deadline = arrival.deadline,
-                    .operation = put.operation,
-                    .held_bytes = bytes,
-                    .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
-                    .api_token = put.token,
-                    .scope = scope},
-                   arrival.now);
-  begun.original() = std::move(original);
-  const RequestNumber request = insert(std::move(begun));
+  const RequestNumber request =
+      puts_.add([this] { return environment_.numbers.next(); }, arrival.requester,
+                PutRequest::Asked{.bucket = draft->stamp.bucket,
+                                  .key = std::move(put.key),
+                                  .place = std::move(place),
+                                  .conflict = draft->stamp.conflict,
+                                  .w = put.w,
+                                  .primary = put.primary,
+                                  .sync = draft->stamp.sync,
+                                  .deadline = arrival.deadline,
+                                  .operation = put.operation,
+                                  .held_bytes = bytes,
+                                  .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
+                                  .api_token = put.token,
+                                  .scope = scope},
+                arrival.now);
+  puts_.at(request).original() = std::move(original);
+  wake_at(request, arrival.deadline);
+  enter_operation(request);
 
   // A key's only replica knows all that there is. A site's only one must be read, because it may be catching
   // up.
@@ -107,17 +109,14 @@ void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Mom
   stamp(request, std::move(draft.stamp), moment, outbox);
 }
 
-RequestNumber Puts::insert(PutRequest&& put) {
-  const RequestNumber request = environment_.numbers.next();
+void Puts::enter_operation(RequestNumber request) {
+  const PutRequest& put = puts_.at(request);
   const PutRequest::Asked& asked = put.asked();
-  environment_.numbers.wake(request, asked.deadline);
   if (asked.operation && !put.is_answered()) {
     environment_.operations.begin({asked.operation, asked.api_token},
                                   {.request = request, .key = asked.place.tag, .synced = asked.sync},
                                   asked.deadline);
   }
-  puts_.emplace(request, std::move(put));
-  return request;
 }
 
 void Puts::read_for_update(RequestNumber request, Updating updating, Moment moment, MessageOutbox& outbox) {
@@ -137,20 +136,19 @@ void Puts::read_for_update(RequestNumber request, Updating updating, Moment mome
 
 void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Moment moment,
                    MessageOutbox& outbox) {
-  const auto at = puts_.find(update);
-  if (at == puts_.end() || fails_for_its_bucket(update, moment, outbox)) return;
-  // The put's own alarm has passed, so nothing would end its wait for a busy replica.
-  if (read.ok() && moment.now >= at->second.asked().deadline)
-    read = unavailable(cat("key ", display_key(at->second.asked().key), ": timed out while it was read"));
+  auto* const at = puts_.find(update);
+  if (at == nullptr || fails_for_its_bucket(update, moment, outbox)) return;
+  if (read.ok() && moment.now >= at->asked().deadline)
+    read = unavailable(cat("key ", display_key(at->asked().key), ": timed out while it was read"));
   if (!read.ok()) {
     const Status why(read.status().code(), cat(read.status().message(), "; nothing was written"));
     return finish(update, refusal(why), moment, outbox);
   }
-  const std::vector<NodeId> owners = environment_.view.owners_of(at->second.asked().place.partition);
+  const std::vector<NodeId> owners = environment_.view.owners_of(at->asked().place.partition);
   if (std::find(owners.begin(), owners.end(), environment_.settings.self) == owners.end())
     return finish(update, refusal(unavailable("the ring has changed and nothing was written: try again")),
                   moment, outbox);
-  Updating updating = std::move(std::get<Updating>(at->second.stage()));
+  Updating updating = std::move(std::get<Updating>(at->stage()));
   // The replica checks this context as it does that of a put that has read first.
   updating.stamp.context = CausalContext{read->context.vector};
   updating.update.read = *std::move(read);
@@ -199,7 +197,7 @@ void Puts::stamp(RequestNumber request, StampPut&& stamp, Moment moment, Message
 }
 
 void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  PutRequest put = std::move(puts_.extract(request).mapped());
+  PutRequest put = puts_.take(request);
   environment_.held_bytes -= put.asked().held_bytes;
   ReturnedPut returned{.requesters = put.requesters(),
                        .put = std::move(*put.original()),
@@ -210,29 +208,28 @@ void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageO
 }
 
 bool Puts::add_requester(RequestNumber request, const Requester& requester) {
-  const auto put = puts_.find(request);
-  if (put == puts_.end()) return false;
-  put->second.add_requester(requester);
+  auto* const put = puts_.find(request);
+  if (put == nullptr) return false;
+  put->add_requester(requester);
   return true;
 }
 
 bool Puts::on(const ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox) {
-  const auto put = puts_.find(reply.request);
-  if (put == puts_.end()) return false;
-  put->second.on_reply(reply);
+  auto* const put = puts_.find(reply.request);
+  if (put == nullptr) return false;
+  put->on_reply(reply);
   advance(reply.request, moment, outbox);
   return true;
 }
 
 void Puts::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(request);
-  PutRequest& put = at->second;
+  PutRequest& put = puts_.at(request);
   if (std::holds_alternative<Reading>(put.stage())) return advance_reading(request, moment, outbox);
   const auto* replicating = std::get_if<Replicating>(&put.stage());
   if (replicating == nullptr) return;
   ask_keepers(request, put, moment, outbox);
   if (replicating->answered) {
-    if (replicating->copies.settled()) end_lingering(at);
+    if (replicating->copies.settled()) end_lingering(request);
     return;
   }
   if (replicating->copies.reached()) return finish(request, receipt_of(put), moment, outbox);
@@ -262,8 +259,7 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
 }
 
 void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(request);
-  PutRequest& put = at->second;
+  PutRequest& put = puts_.at(request);
   environment_.held_bytes -= put.asked().held_bytes;
   environment_.statistics.count(put.asked().counted_as, reply.status, moment.now - put.started());
   if (put.asked().operation) {
@@ -279,7 +275,7 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, Mes
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);
-  if (!applied || !linger(put, moment, outbox)) puts_.erase(at);
+  if (!applied || !linger(put, moment, outbox)) puts_.erase(request);
 }
 
 uint32_t Puts::acknowledged_bits(const PutRequest& put) const {
@@ -310,12 +306,26 @@ ClientReply Puts::unknown_outcome(const PutRequest& put, std::string_view reason
                                     cat(reason, put.failures().text(environment_.view))));
 }
 
+void Puts::wake_at(RequestNumber request, Time time) {
+  PutRequest& put = puts_.at(request);
+  if (const Time later = puts_.wake_by(request, time); later < put.asked().deadline)
+    put.later_alarms().push_back(later);
+}
+
+void Puts::tick(Moment moment, MessageOutbox& outbox) {
+  for (const RequestNumber request : puts_.take_due(moment.now)) wake(request, moment, outbox);
+}
+
 void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(request);
-  if (at == puts_.end()) return;
-  if (std::holds_alternative<Updating>(at->second.stage())) return;  // its read ends by the same deadline
-  if (moment.now < at->second.asked().deadline) return advance(request, moment, outbox);
-  if (at->second.is_answered()) return end_lingering(at);
+  auto* const at = puts_.find(request);
+  if (at == nullptr) return;
+  wake_at(request, at->asked().deadline);
+  for (const Time time : std::exchange(at->later_alarms(), {})) {
+    if (time > moment.now) wake_at(request, time);
+  }
+  if (std::holds_alternative<Updating>(at->stage())) return;  // its read ends by the same deadline
+  if (moment.now < at->asked().deadline) return advance(request, moment, outbox);
+  if (at->is_answered()) return end_lingering(request);
   expire(request, moment, outbox);
 }
 
@@ -336,7 +346,7 @@ void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
 
 void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  for (const RequestNumber old : sorted_numbers(puts_)) {
+  for (const RequestNumber old : puts_.numbers()) {
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
     if (std::holds_alternative<Updating>(puts_.at(old).stage())) continue;  // its read begins anew by itself
@@ -348,7 +358,8 @@ void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
              outbox);
       continue;
     }
-    const RequestNumber request = insert(std::move(puts_.extract(old).mapped()));
+    const RequestNumber request = puts_.renumber(old, [this] { return environment_.numbers.next(); });
+    enter_operation(request);
     PutRequest& put = puts_.at(request);
     if (auto* reading = std::get_if<Reading>(&put.stage())) {
       StampPut stamp = std::move(reading->stamp);
@@ -362,7 +373,7 @@ void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
 void Puts::on_view(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   hint_delays_.on_view();
-  for (const RequestNumber request : sorted_numbers(puts_)) {
+  for (const RequestNumber request : puts_.numbers()) {
     PutRequest& put = puts_.at(request);
     std::vector<NodeId> given_up;
     if (auto* reading = std::get_if<Reading>(&put.stage())) {
@@ -379,7 +390,7 @@ void Puts::on_view(Moment moment, MessageOutbox& outbox) {
 }
 
 void Puts::on_link_restored(NodeId node, MessageOutbox& outbox) const {
-  for (const RequestNumber request : sorted_numbers(puts_)) {
+  for (const RequestNumber request : puts_.numbers()) {
     const PutRequest& put = puts_.at(request);
     if (const auto* reading = std::get_if<Reading>(&put.stage())) {
       if (reading->answers.awaits(node)) ask(node, request, put, outbox);
@@ -394,13 +405,12 @@ void Puts::on_link_restored(NodeId node, MessageOutbox& outbox) const {
 }
 
 void Puts::fail_all(const Status& why, Moment moment, MessageOutbox& outbox) {
-  for (const RequestNumber request : sorted_numbers(puts_)) fail(request, why.message(), moment, outbox);
+  for (const RequestNumber request : puts_.numbers()) fail(request, why.message(), moment, outbox);
 }
 
 void Puts::fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(request);
-  const PutRequest& put = at->second;
-  if (put.is_answered()) return end_lingering(at);
+  const PutRequest& put = puts_.at(request);
+  if (put.is_answered()) return end_lingering(request);
   finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), moment,
          outbox);
 }

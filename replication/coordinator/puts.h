@@ -13,9 +13,9 @@
 #pragma once
 
 #include <functional>
-#include <unordered_map>
 #include <vector>
 
+#include "base/slot_table.h"
 #include "replication/coordinator/hint_delays.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/reads/gets.h"
@@ -51,8 +51,9 @@ class Puts {
   void on(PutStamped stamped, Moment moment, MessageOutbox& outbox);
   void on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox);
 
-  // Its deadline has come, or owners have been silent for too long.
-  void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  // Looks at the puts whose deadline has come, or whose owners have been silent for too long.
+  void tick(Moment moment, MessageOutbox& outbox);
+  Time tick_due_at() const { return puts_.none_due_before(); }
 
   // By the new ring's lists, under new numbers: answers counted together are of one epoch.
   void on_ring(Moment moment, MessageOutbox& outbox);
@@ -60,14 +61,13 @@ class Puts {
   void on_link_restored(NodeId node, MessageOutbox& outbox) const;
   void fail_all(const Status& why, Moment moment, MessageOutbox& outbox);
 
-  bool contains(RequestNumber request) const { return puts_.contains(request); }
   size_t size() const { return puts_.size() - lingering_; }  // not answered yet
   size_t lingering() const { return lingering_; }
 
  private:
-  using Table = std::unordered_map<RequestNumber, PutRequest>;
-
-  RequestNumber insert(PutRequest&& put);
+  void enter_operation(RequestNumber request);
+  void wake_at(RequestNumber request, Time time);
+  void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
   OnTyped typed_rule_for(const ClientPut& put, bool stamps_updates) const;
   void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                     MessageOutbox& outbox);
@@ -90,7 +90,7 @@ class Puts {
   void replicate_anew(RequestNumber request, Moment moment, MessageOutbox& outbox);
   // False: there is nobody to wait for, or no room to.
   bool linger(PutRequest& put, Moment moment, MessageOutbox& outbox);
-  void end_lingering(Table::iterator put);
+  void end_lingering(RequestNumber request);
   static size_t lingering_bytes_of(const PutRequest& put);
 
   // Answers when it is decided.
@@ -108,7 +108,7 @@ class Puts {
   Gets& gets_;
   const OnReturned on_returned_;
   HintDelays hint_delays_{environment_.view, environment_.settings.hint_delay};
-  Table puts_;
+  SlotTable<PutRequest> puts_;
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;
 };

@@ -18,10 +18,10 @@ constexpr Duration kCopyPatience = std::chrono::seconds(2);
 }  // namespace
 
 void Puts::on(PutStamped stamped, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(stamped.request);
-  if (at == puts_.end()) return;  // answered, as of unknown outcome: it will be found by reads
+  auto* const at = puts_.find(stamped.request);
+  if (at == nullptr) return;  // answered, as of unknown outcome: it will be found by reads
   if (fails_for_its_bucket(stamped.request, moment, outbox)) return;
-  PutRequest& put = at->second;
+  PutRequest& put = *at;
   put.set_outcome(std::move(stamped.outcome), stamped.unchanged);
   put.original().reset();
   if (stamped.record == nullptr) {
@@ -67,13 +67,12 @@ void Puts::send_out(RequestNumber request, PutRequest& put, Moment moment, Messa
     if (!environment_.settings.hints || !environment_.view.is_far(owner)) continue;
     const Duration delay = hint_delays_.of(owner, put.asked().deadline - moment.now);
     copies.set_hint_delay(owner, delay);
-    environment_.numbers.wake(request, moment.now + delay);
+    wake_at(request, moment.now + delay);
   }
   for (const NodeId owner : copies.on_view(environment_.view)) {
     put.failures().add(owner, "can't be reached");
   }
-  if (environment_.settings.hints)
-    environment_.numbers.wake(request, moment.now + environment_.settings.hint_delay);
+  if (environment_.settings.hints) wake_at(request, moment.now + environment_.settings.hint_delay);
 }
 
 void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
@@ -124,30 +123,29 @@ void Puts::ask_keepers(RequestNumber request, PutRequest& put, Moment moment, Me
       replicating.copies.ask_keepers(environment_.view, put.asked().place.partition, moment.now);
   for (const PutCopies::Hint& hint : hints) {
     send_hint(hint, request, put, outbox);
-    environment_.numbers.wake(request,
-                              moment.now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
+    wake_at(request, moment.now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
   }
 }
 
 bool Puts::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(ack.request);
-  if (at == puts_.end()) return false;
+  auto* const at = puts_.find(ack.request);
+  if (at == nullptr) return false;
   if (ack.hint_for && ack.status.ok()) environment_.statistics.count_hinted();
-  const auto* replicating = std::get_if<Replicating>(&at->second.stage());
+  const auto* replicating = std::get_if<Replicating>(&at->stage());
   if (!ack.hint_for && ack.status.ok() && replicating != nullptr &&
       replicating->copies.awaits_owner(ack.replica))
     hint_delays_.on_acknowledged(ack.replica, moment.now - replicating->copies.sent());
-  cancel(at->second.on_ack(ack), at->second, outbox);
+  cancel(at->on_ack(ack), *at, outbox);
   advance(ack.request, moment, outbox);
   return true;
 }
 
 void Puts::on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox) {
-  const auto at = puts_.find(ack.request);
-  if (at == puts_.end()) return;
+  auto* const at = puts_.find(ack.request);
+  if (at == nullptr) return;
   if (ack.declined) return return_for_typed_value(ack.request, moment, outbox);
   if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), moment, outbox);
-  at->second.on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
+  at->on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
   advance(ack.request, moment, outbox);
 }
 
@@ -187,11 +185,11 @@ bool Puts::linger(PutRequest& put, Moment moment, MessageOutbox& outbox) {
   return true;
 }
 
-void Puts::end_lingering(Table::iterator put) {
+void Puts::end_lingering(RequestNumber request) {
   lingering_ -= 1;
-  lingering_bytes_ -= lingering_bytes_of(put->second);
+  lingering_bytes_ -= lingering_bytes_of(puts_.at(request));
   environment_.statistics.set_lingering(lingering_);
-  puts_.erase(put);
+  puts_.erase(request);
 }
 
 size_t Puts::lingering_bytes_of(const PutRequest& put) {

@@ -174,16 +174,18 @@ void Gets::start(const Requester& requester, GetRequest::Question&& question, Mo
   if (!plan.ok() && question.shared_read() != 0)
     return on_shared_read_(question.shared_read(), get_failure(question, plan.status()));
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
-  const RequestNumber request = environment_.numbers.next();
   hedges_.on_get();
-  insert(request, GetRequest(requester, std::move(question), std::move(*plan), moment.now));
-  advance(request, moment, outbox);
+  advance(insert(requester, std::move(question), std::move(*plan), moment.now), moment, outbox);
 }
 
-void Gets::insert(RequestNumber request, GetRequest&& get) {
-  environment_.numbers.wake(request, get.question().deadline);
+RequestNumber Gets::insert(const Requester& requester, GetRequest::Question&& question,
+                           GetRequest::Plan&& plan, Time started) {
+  const RequestNumber request = gets_.add([this] { return environment_.numbers.next(); }, requester,
+                                          std::move(question), std::move(plan), started);
+  const GetRequest& get = gets_.at(request);
+  gets_.wake_by(request, get.question().deadline);
   environment_.held_bytes += get.held_bytes();
-  gets_.emplace(request, std::move(get));
+  return request;
 }
 
 void Gets::ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask,
@@ -238,7 +240,7 @@ void Gets::answer_early(RequestNumber request, GetRequest& get, Moment moment, M
   }
   compared_keys_.insert(get.question().place.identity);
   get.begin_comparison(moment.now + kComparisonTimeout);
-  environment_.numbers.wake(request, get.question().deadline);
+  gets_.wake_by(request, get.question().deadline);
   advance(request, moment, outbox);
 }
 
@@ -268,6 +270,7 @@ void Gets::repair(const GetRequest& get, RequestNumber request, const std::vecto
   if (owners.empty()) return;
   ReplicaPut copy = repair_of(get);
   copy.request = request;
+  environment_.numbers.wake(request, get.question().deadline);  // A repair outlives its get.
   for (const NodeId owner : owners) {
     copy.place = owner == environment_.settings.self ? get.question().place : Place();
     repairs_.on_sent(owner, copy);
@@ -288,14 +291,14 @@ Duration Gets::usual_of(NodeId node) const {
 void Gets::set_alarm(RequestNumber request, const GetRequest& get) {
   const std::optional<Time> alarm =
       get.next_alarm(environment_.view, [this](NodeId node) { return allowance(node); });
-  if (alarm) environment_.numbers.wake(request, *alarm);
+  if (alarm) gets_.wake_by(request, *alarm);
 }
 
 void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
   Pace& pace = pace_of(reply.replica);
   stalls_of(reply.replica, pace).on_heard(moment.now);
-  const auto at = gets_.find(reply.request);
-  if (at == gets_.end()) {
+  auto* const at = gets_.find(reply.request);
+  if (at == nullptr) {
     std::optional<ReplicaPut> copy = stragglers_.on(reply);
     if (!copy) return;
     copy->request = reply.request;
@@ -303,7 +306,7 @@ void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
     if (reply.replica != environment_.settings.self) copy->place = Place();
     return outbox.send(reply.replica, std::move(*copy));
   }
-  GetRequest& get = at->second;
+  GetRequest& get = *at;
   const RequestNumber request = reply.request;
   const size_t held_before = get.held_bytes();
   if (const std::optional<Duration> took = get.on_reply(std::move(reply), moment.now)) {
@@ -316,21 +319,19 @@ void Gets::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& outbox) {
 
 void Gets::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
   repairs_.on_ack(ack);
-  const auto at = gets_.find(ack.request);
-  if (at == gets_.end()) return;
-  if (ack.status.ok() && at->second.awaits_repair(ack.replica))
-    environment_.statistics.count_awaited_repair();
-  at->second.on_repaired(ack.replica, ack.status);
+  auto* const at = gets_.find(ack.request);
+  if (at == nullptr) return;
+  if (ack.status.ok() && at->awaits_repair(ack.replica)) environment_.statistics.count_awaited_repair();
+  at->on_repaired(ack.replica, ack.status);
   advance(ack.request, moment, outbox);
 }
 
 void Gets::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
-  const auto at = gets_.find(request);
-  const GetRequest& get = at->second;
+  const GetRequest& get = gets_.at(request);
   if (const auto* waiting = get.question().as<ForUpdate>()) {
     const RequestNumber update = waiting->update;
     environment_.held_bytes -= get.held_bytes();
-    gets_.erase(at);
+    gets_.erase(request);
     return on_read_(update, std::move(reply.status), false, moment, outbox);
   }
   if (!get.is_comparison()) answer(get, std::move(reply), moment.now, outbox);
@@ -347,31 +348,35 @@ void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageO
 }
 
 void Gets::forget(RequestNumber request) {
-  const auto at = gets_.find(request);
-  const GetRequest& get = at->second;
+  const GetRequest& get = gets_.at(request);
   if (get.is_comparison()) compared_keys_.erase(get.question().place.identity);
   environment_.held_bytes -= get.held_bytes();
   if (get.resolved()) stragglers_.add(request, get);
-  gets_.erase(at);
+  if (stragglers_.contains(request)) environment_.numbers.wake(request, get.question().deadline);
+  gets_.erase(request);
 }
 
 void Gets::hand_to_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  const auto taken = gets_.extract(request);
-  const GetRequest& get = taken.mapped();
+  const GetRequest get = gets_.take(request);
   environment_.held_bytes -= get.held_bytes();
   const bool confirmed =
       get.confirmation(environment_.view, moment.now) == GetRequest::Confirmation::kConfirmed;
   on_read_(std::get<ForUpdate>(get.question().purpose).update, get.record(), confirmed, moment, outbox);
 }
 
+void Gets::tick(Moment moment, MessageOutbox& outbox) {
+  for (const RequestNumber request : gets_.take_due(moment.now)) wake(request, moment, outbox);
+}
+
 void Gets::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   stragglers_.expire(request, moment.now);
   repairs_.expire(request, moment.now);
-  const auto at = gets_.find(request);
-  if (at == gets_.end()) return;
-  GetRequest& get = at->second;
+  auto* const at = gets_.find(request);
+  if (at == nullptr) return;
+  GetRequest& get = *at;
   const RingView& view = environment_.view;
   if (moment.now < get.question().deadline) {
+    gets_.wake_by(request, get.question().deadline);
     const bool hedges =
         !get.resolved() && get.mark_late(moment.now, [this](NodeId node) { return allowance(node); });
     if (hedges && !get.is_comparison()) {
@@ -394,7 +399,7 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
   stragglers_.clear();
   const RingDescription& ring = environment_.view.ring().description();
   std::erase_if(paces_, [&](const auto& pace) { return ring.find_member(pace.first) == nullptr; });
-  for (const RequestNumber old : sorted_numbers(gets_)) {
+  for (const RequestNumber old : gets_.numbers()) {
     const GetRequest& get = gets_.at(old);
     if (get.is_comparison()) {
       forget(old);
@@ -405,18 +410,17 @@ void Gets::on_ring(Moment moment, MessageOutbox& outbox) {
       finish(old, get_failure(get.question(), plan.status()), moment, outbox);
       continue;
     }
-    const RequestNumber request = environment_.numbers.next();
-    GetRequest anew(get.requester(), GetRequest::Question(get.question()), std::move(*plan), get.started());
+    const RequestNumber request =
+        insert(get.requester(), GetRequest::Question(get.question()), std::move(*plan), get.started());
     environment_.held_bytes -= get.held_bytes();
     gets_.erase(old);
-    insert(request, std::move(anew));
     advance(request, moment, outbox);
   }
 }
 
 void Gets::on_view(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  for (const RequestNumber request : sorted_numbers(gets_)) {
+  for (const RequestNumber request : gets_.numbers()) {
     GetRequest& get = gets_.at(request);
     for (const std::vector<NodeId>& list : {get.plan().owners, get.plan().other_list}) {
       for (const NodeId owner : list) {
@@ -428,7 +432,7 @@ void Gets::on_view(Moment moment, MessageOutbox& outbox) {
 }
 
 void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) {
-  for (const RequestNumber request : sorted_numbers(gets_)) {
+  for (const RequestNumber request : gets_.numbers()) {
     const GetRequest& get = gets_.at(request);
     if (const std::optional<GetRequest::Ask> again = get.unanswered(node)) ask(get, request, *again, outbox);
     if (get.awaits_repair(node)) repair(get, request, {node}, outbox);
@@ -436,15 +440,15 @@ void Gets::on_link_restored(NodeId node, MessageOutbox& outbox) {
 }
 
 void Gets::fail_all(const Status& why, MessageOutbox& outbox) {
-  for (const RequestNumber request : sorted_numbers(gets_)) {
+  for (const RequestNumber request : gets_.numbers()) {
     const GetRequest& get = gets_.at(request);
     // Updates and the waiters of shared reads are failed by those who hold them.
     if (get.question().as<ForUpdate>() == nullptr && get.question().shared_read() == 0 &&
         !get.is_comparison())
       environment_.answer(get.requester(), get_failure(get.question(), unavailable(why.message())), outbox);
     environment_.held_bytes -= get.held_bytes();
+    gets_.erase(request);
   }
-  gets_.clear();
   compared_keys_.clear();
   stragglers_.clear();
 }

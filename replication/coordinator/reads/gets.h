@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/slot_table.h"
 #include "base/statistics/bounded_loads.h"
 #include "base/statistics/latency_estimate.h"
 #include "base/statistics/stall_watch.h"
@@ -60,6 +61,8 @@ class Gets {
   void on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
 
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void tick(Moment moment, MessageOutbox& outbox);
+  Time tick_due_at() const { return gets_.none_due_before(); }
   void on_ring(Moment moment, MessageOutbox& outbox);  // all begin anew
   void on_view(Moment moment, MessageOutbox& outbox);
   void on_link_restored(NodeId node, MessageOutbox& outbox);
@@ -87,7 +90,8 @@ class Gets {
   void put_nearest_first(std::vector<NodeId>& owners) const;
   void plan_other_list(const GetRequest::Question& question, RequestScope scope,
                        const BucketDescription& bucket, GetRequest::Plan& plan) const;
-  void insert(RequestNumber request, GetRequest&& get);
+  RequestNumber insert(const Requester& requester, GetRequest::Question&& question, GetRequest::Plan&& plan,
+                       Time started);
   void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool advance_repair(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
   void answer_early(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox);
@@ -112,7 +116,7 @@ class Gets {
   RequestEnvironment& environment_;
   const OnRead on_read_;
   const OnSharedRead on_shared_read_;
-  std::unordered_map<RequestNumber, GetRequest> gets_;
+  SlotTable<GetRequest> gets_;
   std::unordered_set<KeyIdentity> compared_keys_;  // one for each comparison in `gets_`
   Stragglers stragglers_;
   RepairWatch repairs_{environment_.statistics};
