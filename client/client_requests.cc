@@ -118,13 +118,14 @@ void ClientRequests::ask(ClientLink* link, ClientRequest::Body body, Duration ti
 }
 
 void ClientRequests::take(Request&& request) {
-  const Number number = ++last_number_;
   request.deadline = clock_.now() + request.request.timeout;
   request.bytes = bytes_of(request.request);
   request_bytes_ += request.bytes;
   users_requests_ += request.own ? 0 : 1;
-  deadlines_.emplace_hint(deadlines_.end(), request.deadline, number);
-  Request& taken = requests_.emplace(number, std::move(request)).first->second;
+  const Number number = requests_.add([this] { return ++last_number_; }, std::move(request));
+  Request& taken = requests_.at(number);
+  requests_.wake_by(number, taken.deadline);
+  if (taken.twin != 0) requests_.at(taken.twin).twin = number;
   if (taken.is_ordered() && !write_order_.enter(taken.key->identity, number)) {
     taken.at = At::kBehindAnother;
     return;
@@ -148,8 +149,8 @@ void ClientRequests::send_ready() {
   while (!ready_.empty()) {
     const Number number = ready_.front();
     ready_.pop_front();
-    const auto found = requests_.find(number);
-    if (found != requests_.end() && found->second.at == At::kReady) dispatch(number, found->second);
+    Request* const found = requests_.find(number);
+    if (found != nullptr && found->at == At::kReady) dispatch(number, *found);
   }
   sending_ = false;
 }
@@ -319,17 +320,12 @@ void ClientRequests::withdraw(Number number, Request& request) {
 
 // For a request that is to be sent again.
 ClientRequests::Number ClientRequests::renumber(Number number) {
-  auto node = requests_.extract(number);
-  CHECK(!node.empty());
-  withdraw(number, node.mapped());
-  const Number next = ++last_number_;
-  node.key() = next;
-  Request& request = node.mapped();
+  Request& request = requests_.at(number);
+  withdraw(number, request);
+  const Number next = requests_.renumber(number, [this] { return ++last_number_; });
+  requests_.wake_by(next, request.deadline);
   request.earlier_values.clear();
   if (request.twin != 0) requests_.at(request.twin).twin = next;
-  deadlines_.erase({request.deadline, number});
-  deadlines_.emplace(request.deadline, next);
-  requests_.insert(std::move(node));
   return next;
 }
 
@@ -338,11 +334,11 @@ ClientRequests::Number ClientRequests::renumber(Number number) {
 // In order of their submission or last sending.
 std::vector<ClientRequests::Number> ClientRequests::numbers_at(const ClientLink& link) const {
   std::vector<Number> numbers;
-  for (const auto& [number, request] : requests_) {
+  for (const Number number : requests_.numbers()) {
+    const Request& request = requests_.at(number);
     if (request.link == &link && (request.at == At::kOnWire || request.at == At::kQueued))
       numbers.push_back(number);
   }
-  std::sort(numbers.begin(), numbers.end());
   return numbers;
 }
 
@@ -357,8 +353,8 @@ void ClientRequests::on_failed(ClientLink& link) {
 
 void ClientRequests::on_lost(ClientLink& link, const std::string& why) {
   for (const Number number : numbers_at(link)) {
-    const auto found = requests_.find(number);
-    if (found != requests_.end()) repeat_lost(number, found->second, why);
+    Request* const found = requests_.find(number);
+    if (found != nullptr) repeat_lost(number, *found, why);
   }
 }
 
@@ -391,10 +387,10 @@ void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
           " runs release 0.1.0, which has no updates or imports; upgrade all members first");
   const Boot older = link.boot();
   for (const Number number : numbers_at(link)) {
-    const auto found = requests_.find(number);
-    if (found == requests_.end() || !found->second.is_put()) continue;
-    const ClientRequest& update = found->second.request;
-    if (found->second.write_traits().feature == nullptr) continue;
+    Request* const found = requests_.find(number);
+    if (found == nullptr || !found->is_put()) continue;
+    const ClientRequest& update = found->request;
+    if (found->write_traits().feature == nullptr) continue;
     const Boot first_tried = std::get<ClientPut>(update.body).first_tried;
     finish(number, {.status = first_tried && first_tried != older ? unknown_put(update, why)
                                                                   : forbidden(subject_of(update) + why)});
@@ -429,12 +425,12 @@ void ClientRequests::on_routes() {
 Status ClientRequests::on_frame(ClientLink& link, const Frame& frame) {
   if (frame.type == FrameType::kStillReading) return {};
   if (frame.type == FrameType::kRefused) on_refusal(link, frame);
-  const auto found = requests_.find(frame.request);
-  if (found == requests_.end()) {  // too late: it has been answered, by its hedge perhaps
+  Request* const found = requests_.find(frame.request);
+  if (found == nullptr) {  // too late: it has been answered, by its hedge perhaps
     if (frame.request == link.abandoned_get) link.node().stalls(/*of_puts=*/false).on_heard(clock_.now());
     return {};
   }
-  Request& request = found->second;
+  Request& request = *found;
   if (request.at != At::kOnWire || request.link != &link)
     return invalid_argument("an answer to a request that wasn't sent to it");
   return take_reply(link, frame, request);
@@ -528,12 +524,9 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
 }
 
 void ClientRequests::finish(Number number, ClientReply&& reply) {
-  auto node = requests_.extract(number);
-  CHECK(!node.empty());
-  Request& request = node.mapped();
+  Request& request = requests_.at(number);
   const bool behind = request.at == At::kBehindAnother;
   withdraw(number, request);
-  deadlines_.erase({request.deadline, number});
   request_bytes_ -= request.bytes;
   users_requests_ -= request.own ? 0 : 1;
   if (behind) {
@@ -541,15 +534,22 @@ void ClientRequests::finish(Number number, ClientReply&& reply) {
   } else if (request.is_ordered()) {
     if (const std::optional<Number> next = write_order_.leave(request.key->identity)) make_ready(*next);
   }
-  if (request.twin != 0) part_from_twin(request);
-  request.done(std::move(reply));
+  const Done done = std::move(request.done);
+  const Number twin = request.twin;
+  const bool was_hedged = request.hedging == Hedging::kWasHedged;
+  requests_.erase(number);
+  if (twin != 0) requests_.at(twin).twin = 0;
+  if (twin != 0 && was_hedged) finish(twin, {});  // A hedge ends with its get.
+  done(std::move(reply));
   send_ready();
 }
 
 // ---- time
 
 void ClientRequests::on_tick(Time now) {
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now) expire(deadlines_.begin()->second);
+  for (const Number number : requests_.take_due(now)) {
+    if (requests_.contains(number)) expire(number);
+  }
   while (!pausing_.empty() && pausing_.begin()->first <= now) {
     const Number number = pausing_.extract(pausing_.begin()).value().second;
     if (requests_.contains(number)) make_ready(number);
@@ -595,8 +595,10 @@ std::string ClientRequests::what_was_missing(const Request& request) const {
 void ClientRequests::shut_down() {
   shut_down_ = sending_ = true;  // what waited behind another isn't sent any more
   while (!requests_.empty()) {
-    const Number number = requests_.begin()->first;
-    finish(number, {given_up(requests_.begin()->second, "this client was closed"), {}, 0, {}, ""});
+    for (const Number number : requests_.numbers()) {
+      if (const Request* request = requests_.find(number))
+        finish(number, {.status = given_up(*request, "this client was closed")});
+    }
   }
 }
 

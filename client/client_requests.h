@@ -26,13 +26,13 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "base/environment/random.h"
 #include "base/requests/client_message.h"
 #include "base/ring/token.h"
+#include "base/slot_table.h"
 #include "base/time.h"
 #include "client/api/calls/key_order.h"
 #include "client/api/calls/operation_ids.h"
@@ -131,7 +131,6 @@ class ClientRequests {
     bool needs_first_owner() const { return is_put() && write_traits().stamped_by == StampedBy::kFirstOwner; }
     bool is_ordered() const { return is_put() && write_traits().is_ordered; }  // by write_order_
   };
-  using Requests = std::unordered_map<Number, Request>;
 
   Status check(const ClientRequest& request) const;
   void name_operation(ClientRequest& request);
@@ -170,7 +169,6 @@ class ClientRequests {
   void hedge(Number number, Request& request);
   void settle_hedge(Number number, ClientReply&& reply);
   bool reads_below_majority(const Request& request) const;
-  void part_from_twin(const Request& ended);
 
   ClientGround& ground_;
   ClientRouter& router_;
@@ -178,14 +176,13 @@ class ClientRequests {
   WireCodec& codec_;
 
   OperationIds operation_ids_;
-  Requests requests_;
+  SlotTable<Request> requests_;
   std::deque<Number> ready_;
   std::set<Number> unserved_;
   std::set<Number> awaiting_site_;
   Number last_unserved_ = 0;                   // for which a node was looked for
   std::set<std::pair<Time, Number>> pausing_;  // may name requests that are gone
   std::set<Number> stale_;
-  std::set<std::pair<Time, Number>> deadlines_;
   KeyOrder<KeyIdentity> write_order_;
   SeenContexts seen_;
   size_t users_requests_ = 0;

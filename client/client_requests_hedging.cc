@@ -23,17 +23,17 @@ void ClientRequests::hedge_stalled_gets(Time now) {
   const auto holds_up = [now](const ClientLink* link) { return link->under_way() > 0 && stalls(*link, now); };
   if (std::none_of(router_.links().begin(), router_.links().end(), holds_up)) return;
   std::vector<Number> held_up;
-  for (const auto& [number, request] : requests_) {
+  for (const Number number : requests_.numbers()) {
+    const Request& request = requests_.at(number);
     const bool may_be_hedged = request.is_get() && request.hedging == Hedging::kNone;
     if (may_be_hedged && request.at == At::kOnWire && stalls(*request.link, now)) held_up.push_back(number);
   }
-  std::sort(held_up.begin(), held_up.end());
   for (const Number number : held_up) {
     if (hedges_ == kHedgesMax) return;
-    const auto found = requests_.find(number);
-    if (found == requests_.end()) continue;
-    const ClientLink* other = other_link_for(found->second, now);
-    if (other != nullptr && !stalls(*other, now)) hedge(number, found->second);
+    Request* const found = requests_.find(number);
+    if (found == nullptr) continue;
+    const ClientLink* other = other_link_for(*found, now);
+    if (other != nullptr && !stalls(*other, now)) hedge(number, *found);
   }
 }
 
@@ -47,7 +47,6 @@ void ClientRequests::hedge(Number number, Request& request) {
   second.hedging = Hedging::kIsHedge;
   second.twin = number;
   request.hedging = Hedging::kWasHedged;
-  request.twin = last_number_ + 1;  // as it is taken now
   ++hedges_;
   take(std::move(second));
 }
@@ -67,12 +66,6 @@ void ClientRequests::settle_hedge(Number number, ClientReply&& reply) {
   const bool lacks_confirmation = result != nullptr && result->unconfirmed && !reads_below_majority(second);
   if (!reply.status.ok() || lacks_confirmation) return finish(number, {});
   settle(second.twin, std::move(reply));
-}
-
-// A hedge ends with its get.
-void ClientRequests::part_from_twin(const Request& ended) {
-  requests_.at(ended.twin).twin = 0;
-  if (ended.hedging == Hedging::kWasHedged) finish(ended.twin, {});
 }
 
 }  // namespace ringkv
