@@ -100,7 +100,7 @@ void ClientRequests::submit(ClientRequest&& request, Done done) {
   Request entry;
   if (const std::string* bucket = bucket_of(request)) {
     const std::string& key = *key_of(request);
-    entry.key = {digest_of(*bucket, key), identity_of(*bucket, key)};
+    entry.key = hashes_of(*bucket, key);
   }
   entry.named = named;
   entry.request = std::move(request);

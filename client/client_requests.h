@@ -95,19 +95,14 @@ class ClientRequests {
 
   enum class Hedging : uint8_t { kNone, kWasHedged, kIsHedge };
 
-  struct Key {
-    KeyDigest digest;
-    KeyIdentity identity;
-  };
-
   struct Request {
     ClientRequest request;
     Done done;
     Time deadline;
-    Time sent_at;            // while it is on the wire
-    std::optional<Key> key;  // of a put or a get
-    bool own = false;        // the client's, not its user's
-    bool named = false;      // its operation id is the user's, who may repeat it: it is never given another
+    Time sent_at;                  // while it is on the wire
+    std::optional<KeyHashes> key;  // of a put or a get
+    bool own = false;              // the client's, not its user's
+    bool named = false;  // its operation id is the user's, who may repeat it: it is never given another
     bool repetition_lost = false;  // with its connection: it may still arrive
     bool is_known_local = false;   // Another site has refused it.
     Hedging hedging = Hedging::kNone;

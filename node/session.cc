@@ -14,9 +14,10 @@ Session::Session(uint64_t random_bits, const Clock& clock, RequestService& servi
     : clock_(clock), service_(service), operation_ids_(random_bits) {}
 
 void Session::submit(ClientRequest&& request, Done&& done) {
+  auto* put = std::get_if<ClientPut>(&request.body);
+  if (put != nullptr && !put->is_atomic()) put->hashes = hashes_of(put->bucket, put->key);
   const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);
   if (!key) return service_.submit(caller_, std::move(request), std::move(done));
-  auto* put = std::get_if<ClientPut>(&request.body);
   if (put == nullptr) return get(*key, std::move(request), std::move(done));
 
   const Number number = ++last_number_;

@@ -5,10 +5,12 @@
 
 namespace ringkv {
 
-Place place_of(const Placement& placement, std::string_view bucket, std::string_view key) {
+Place place_of(const Placement& placement, std::string_view bucket, std::string_view key,
+               const KeyHashes* known) {
   Place place;
-  place.digest = digest_of(bucket, key);
-  place.identity = identity_of(bucket, key);
+  const KeyHashes hashes = known != nullptr ? *known : hashes_of(bucket, key);
+  place.digest = hashes.digest;
+  place.identity = hashes.identity;
   const Separator separator = bucket_separator(bucket);
   place.token =
       placement.token(separator ? group_digest_of(bucket, key, separator) : own_group_of(place.digest));

@@ -26,6 +26,7 @@ struct Placement {
 };
 
 // `bucket` must be a stored name, because only that tells the separator (base/ring/stored_bucket.h).
-Place place_of(const Placement& placement, std::string_view bucket, std::string_view key);
+Place place_of(const Placement& placement, std::string_view bucket, std::string_view key,
+               const KeyHashes* known = nullptr);
 
 }  // namespace ringkv

@@ -10,6 +10,7 @@
 
 #include "base/ids.h"
 #include "base/requests/write_kinds.h"
+#include "base/ring/token.h"
 #include "ringkv/store.h"
 
 namespace ringkv {
@@ -48,6 +49,8 @@ struct ClientPut {
   bool ignore_size_limit = false;  // as in ImportOptions
   // Only between members. The write is this step of an atomic write.
   std::shared_ptr<const AtomicStep> step = {};
+  // Only within a process. These are the hashes of `bucket` and `key`, if the caller has needed them too.
+  std::optional<KeyHashes> hashes = {};
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }

@@ -59,6 +59,15 @@ struct KeyIdentity {
 
 KeyIdentity identity_of(std::string_view bucket, std::string_view key);
 
+struct KeyHashes {
+  KeyDigest digest;
+  KeyIdentity identity;
+};
+
+inline KeyHashes hashes_of(std::string_view bucket, std::string_view key) {
+  return {digest_of(bucket, key), identity_of(bucket, key)};
+}
+
 // SHA-1 of any bytes (virtual nodes, ring descriptions).
 Sha1Digest sha1_of(std::string_view bytes);
 

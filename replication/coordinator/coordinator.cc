@@ -59,7 +59,9 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   const Result<const BucketDescription*> bucket = check_put(environment_.view.ring().description(), put);
   if (!bucket.ok())
     return environment_.answer(arrival.requester, refusal(unchecked(arrival, put, bucket.status())), outbox);
-  Place place = environment_.view.place((*bucket)->stored_name(), put.key);
+  const std::string stored = (*bucket)->stored_name();
+  Place place =
+      environment_.view.place(stored, put.key, put.hashes && stored == put.bucket ? &*put.hashes : nullptr);
   if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value && !put.is_atomic() &&
       !finishes_atomic_write(put))
     hot_keys_.count({put.step ? (*bucket)->name : put.bucket, put.key, true}, place, arrival.wall_now);

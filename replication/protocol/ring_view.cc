@@ -56,8 +56,8 @@ void RingView::learn_sites() {
   own_site_ = site_of(self_);
 }
 
-Place RingView::place(std::string_view bucket, std::string_view key) const {
-  return place_of({ring_->partitions(), token_}, bucket, key);
+Place RingView::place(std::string_view bucket, std::string_view key, const KeyHashes* known) const {
+  return place_of({ring_->partitions(), token_}, bucket, key, known);
 }
 
 std::vector<NodeId> WriteLists::all() const {

@@ -41,7 +41,7 @@ class RingView {
   const RecordHasher& hasher() const { return hasher_; }
 
   // `bucket` must be a stored name.
-  Place place(std::string_view bucket, std::string_view key) const;
+  Place place(std::string_view bucket, std::string_view key, const KeyHashes* known = nullptr) const;
   // Returns the owners that gets ask and that stamp puts, in preference order. With a site, it returns only
   // that site's.
   std::vector<NodeId> owners_of(Partition partition, SiteNumber site = kNoSite) const;

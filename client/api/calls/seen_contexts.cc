@@ -39,7 +39,8 @@ std::optional<SeenContexts::Key> SeenContexts::key_of(const ClientRequest& reque
   const auto named = [](const auto& body) {
     return Key{identity_of(body.bucket, body.key), key_tag_of(body.bucket, body.key)};
   };
-  if (const auto* put = std::get_if<ClientPut>(&request.body)) return named(*put);
+  if (const auto* put = std::get_if<ClientPut>(&request.body))
+    return put->hashes ? Key{put->hashes->identity, key_tag_of(put->hashes->digest)} : named(*put);
   if (const auto* get = std::get_if<ClientGet>(&request.body)) return named(*get);
   if (const auto* watch = std::get_if<ClientWatch>(&request.body)) return named(*watch);
   return std::nullopt;
