@@ -33,6 +33,8 @@ type BucketConfig struct {
 // CreateBucket returns once every member serves the bucket. It needs the role admin.
 // After an unknown outcome, call it again with ExistOK.
 func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConfig) error {
+	ctx, cancel := s.withDeadline(ctx)
+	defer cancel()
 	body := map[string]any{"name": name, "r": config.R, "w": config.W, "ttl": durationText(config.TTL)}
 	if config.Conflict != "" {
 		body["conflict"] = config.Conflict

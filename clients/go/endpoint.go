@@ -13,6 +13,9 @@ const anyBoot = "ffffffffffffffff"
 // silenceMax is how long a store stays with a node whose callers all give up before it answers.
 const silenceMax = time.Second
 
+// idleMax is the most that a pause between tries adds to a silence.
+const idleMax = silenceMax / 4
+
 // An endpoint is a URL, with what its answers have shown about the node behind it.
 type endpoint struct {
 	url string
@@ -22,6 +25,7 @@ type endpoint struct {
 	anyBootUntil time.Time // The URL may lead to several nodes.
 	noIDsUntil   time.Time // The node's release is older than 0.4.0.
 	silentSince  time.Time // Callers have given up on all tries that have ended since then. It is zero after an answer.
+	gaveUpAt     time.Time // The last of these tries ended then.
 }
 
 func newEndpoint(address string, needsTLS bool) (*endpoint, error) {
@@ -71,7 +75,10 @@ func (e *endpoint) noteSilence(due time.Time) bool {
 	overdue := time.Since(due)
 	if since := time.Now().Add(-longer(overdue, 0)); e.silentSince.IsZero() || since.Before(e.silentSince) {
 		e.silentSince = since
+	} else if idle := since.Sub(e.gaveUpAt); idle > idleMax {
+		e.silentSince = e.silentSince.Add(idle - idleMax)
 	}
+	e.gaveUpAt = time.Now()
 	return overdue >= 0 && time.Since(e.silentSince) >= silenceMax
 }
 

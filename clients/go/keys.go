@@ -6,8 +6,9 @@ import (
 	"net/http"
 )
 
-// KeyBytesMax is the longest key that this client stores. A get must fit the key into an HTTP request's head.
-const KeyBytesMax = 23_000
+// KeyBytesMax is the longest key that this client stores. No delete could fit a longer key into the 32 KiB of an HTTP
+// request's head. The URL, the token, the bucket and the options share that space.
+const KeyBytesMax = 24_470
 
 func checkWritable(key string) *Error {
 	if len(key) <= KeyBytesMax {

@@ -41,22 +41,31 @@ func (l *lease) take(ctx context.Context, waitEnd time.Time) error {
 	if err == nil || l.pending == nil && !l.mayOwnKey && !l.unsettled {
 		return err
 	}
-	ended := make(chan struct{})
-	l.store.abandoned.Store(ended, nil)
+	end := l.store.releases.begin()
 	go func() {
-		defer l.store.abandoned.Delete(ended)
-		defer close(ended)
+		defer end()
 		l.abandon()
 	}()
 	return l.blocked("it was not acquired", err).because(ctx.Err())
 }
 
 func (l *lease) keepTrying(ctx context.Context, waitEnd time.Time) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-l.store.closing.Done():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
 	for {
 		err := l.tryToTake(ctx, waitEnd)
 		switch overdue := time.Since(waitEnd); {
 		case err == nil:
 			return nil
+		case l.store.closing.Err() != nil:
+			return failure(ErrClosed, "the store is closed")
 		case ctx.Err() != nil:
 			return l.store.interruption(ctx)
 		case isPermanent(err), overdue >= l.store.config.Timeout, !l.mayOwnKey && (isUntrusted(err) || overdue >= 0):
@@ -108,7 +117,7 @@ func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
 	if err != nil {
 		return err
 	}
-	if l.store.closing.Err() != nil { // Close may just have released this lock for another goroutine.
+	if l.store.closing.Err() != nil { // Close may not be waiting for this acquisition.
 		return failure(ErrClosed, "the store is closed")
 	}
 	if err := l.claim(ctx, state.Revision); errors.Is(err, ErrConditionFailed) {

@@ -59,6 +59,7 @@ func (s *Store) Lock(ctx context.Context, name string, opts ...Option) (*Lock, e
 	case wait < 0:
 		return nil, invalid("the wait for a lock must not be negative")
 	}
+	defer s.acquisitions.begin()()
 	if err := key.take(ctx, time.Now().Add(wait)); err != nil {
 		return nil, err
 	}
@@ -92,6 +93,7 @@ func (l *Lock) Err() error {
 // It takes no context, because it must also work once the holder's context has ended. It tries for Config.Timeout.
 func (l *Lock) Release() error {
 	l.release.Do(func() {
+		defer l.lease.store.releases.begin()()
 		var patience time.Duration
 		if l.Held() {
 			patience = l.lease.store.config.Timeout

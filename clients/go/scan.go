@@ -29,6 +29,9 @@ func Limit(keys int) Option { return Option{"Limit", "", keys} }
 // To resume it, give Start the last key with a zero byte appended.
 func Follow() Option { return Option{"Follow", "", true} }
 
+// startCursor lies before the first page. It is never sent to a node.
+const startCursor = "(start)"
+
 // A Scanner iterates over keys. It needs no closing, and is not safe for concurrent use.
 //
 //	scan := db.Scan("orders/")
@@ -54,8 +57,14 @@ type Scanner struct {
 // Any other scan walks the whole bucket in hash order.
 func (s *Store) Scan(prefix string, opts ...Option) *Scanner {
 	defaults := options{{parameter: "prefix_b64", value: inQuery(prefix)}, {parameter: "values", value: true}}
-	return &Scanner{store: s, opts: append(defaults, opts...), refusal: checkScan(opts), err: checkScan(opts),
-		after: valueOf(opts, "After", ""), left: valueOf(opts, "Limit", math.MaxInt)}
+	all := append(defaults, opts...)
+	for i, o := range all {
+		if o == After(startCursor) {
+			all[i] = After("")
+		}
+	}
+	return &Scanner{store: s, opts: all, refusal: checkScan(opts), err: checkScan(opts),
+		after: valueOf(all, "After", ""), left: valueOf(opts, "Limit", math.MaxInt)}
 }
 
 func checkScan(opts options) error {
@@ -124,12 +133,16 @@ func (s *Scanner) follow(ctx context.Context, opts options) error {
 }
 
 // Cursor is the argument of After for a later scan of the same range. It is exact once Next has returned false, and
-// empty if the range has ended. Before that, it repeats the keys of the present page. Follow has no cursor.
+// empty only if the range has ended. Before that, it repeats the keys of the present page. Follow has no cursor.
 func (s *Scanner) Cursor() string {
+	cursor, hasEnded := s.after, s.done
 	if len(s.page) > 0 {
-		return s.before
+		cursor, hasEnded = s.before, false
 	}
-	return s.after
+	if cursor == "" && !hasEnded {
+		return startCursor
+	}
+	return cursor
 }
 
 // Entry returns the key that Next has advanced to.

@@ -37,12 +37,12 @@ type Store struct {
 	endpoints []*endpoint
 	clientID  uint64
 
-	current      atomic.Int32 // Calls begin at the endpoint with this index.
-	sequence     atomic.Uint64
-	locks        sync.Map // Each key is a *Lock that is being renewed.
-	abandoned    sync.Map // Each key is a channel, which is closed once the key of a failed Lock call has been given back.
-	closing      context.Context
-	beginClosing context.CancelFunc
+	current                atomic.Int32 // Calls begin at the endpoint with this index.
+	sequence               atomic.Uint64
+	locks                  sync.Map // Each key is a *Lock that is being renewed.
+	acquisitions, releases tasks
+	closing                context.Context
+	beginClosing           context.CancelFunc
 
 	mu    sync.Mutex
 	calls map[context.Context]context.CancelFunc // It is nil once the store is closed.
@@ -93,6 +93,7 @@ func Connect(urls []string, config Config) (*Store, error) {
 // Close releases the locks that are held, ends all calls, watches and mirrors, and returns nil.
 func (s *Store) Close() error {
 	s.beginClosing()
+	s.acquisitions.wait() // Each leaves a lock, a release or nothing behind. Later ones write nothing.
 	var releases sync.WaitGroup
 	s.locks.Range(func(lock, _ any) bool {
 		releases.Add(1)
@@ -103,10 +104,7 @@ func (s *Store) Close() error {
 		return true
 	})
 	releases.Wait()
-	s.abandoned.Range(func(ended, _ any) bool {
-		<-ended.(chan struct{})
-		return true
-	})
+	s.releases.wait()
 
 	s.mu.Lock()
 	calls := s.calls
@@ -155,4 +153,23 @@ func (s *Store) interruption(ctx context.Context) *Error {
 		return failure(ErrCancelled, "the call was cancelled").because(ctx.Err())
 	}
 	return failure(ErrUnavailable, "the call's deadline has passed").because(ctx.Err())
+}
+
+// tasks is like a sync.WaitGroup, but a task may begin during a wait, which may then miss it.
+type tasks struct{ running sync.Map }
+
+func (t *tasks) begin() (end func()) {
+	ended := make(chan struct{})
+	t.running.Store(ended, nil)
+	return func() {
+		close(ended)
+		t.running.Delete(ended)
+	}
+}
+
+func (t *tasks) wait() {
+	t.running.Range(func(ended, _ any) bool {
+		<-ended.(chan struct{})
+		return true
+	})
 }

@@ -196,7 +196,7 @@ func TestAScanWithoutValuesFindsItsKeysAndItsCursorSkipsNone(t *testing.T) {
 }
 
 func TestACancelledWaitIsNoReasonToLeaveANode(t *testing.T) {
-	node := endpoint{silentSince: time.Now().Add(-time.Hour)}
+	node := endpoint{silentSince: time.Now().Add(-time.Hour), gaveUpAt: time.Now().Add(time.Hour)}
 	if node.noteSilence(time.Now().Add(time.Hour)) || !node.noteSilence(time.Now()) {
 		t.Error("only an answer that was due may count")
 	}
@@ -211,5 +211,69 @@ func TestAWatchOutlastsAFailedPollOnlyAfterItsFirstAnswer(t *testing.T) {
 		if watch.Next(context.Background()) != want {
 			t.Errorf("call %d gave %v", i, watch.Err())
 		}
+	}
+}
+
+func TestAnIdleHourIsNoSilence(t *testing.T) {
+	now := time.Now()
+	node := endpoint{silentSince: now.Add(-time.Hour), gaveUpAt: now.Add(-time.Hour)}
+	if node.noteSilence(now); now.Sub(node.silentSince) > idleMax {
+		t.Errorf("the silence has lasted %v", now.Sub(node.silentSince))
+	}
+}
+
+func TestCloseReleasesALockWhoseWriteIsUnderWay(t *testing.T) {
+	arrived, closing := make(chan bool), make(chan context.Context, 1)
+	db, ids := serve(t, refusal(404, ErrNotFound), func(w http.ResponseWriter, r *http.Request) {
+		close(arrived)
+		<-(<-closing).Done()
+		acknowledge(w, r)
+	})
+	closing <- db.closing
+	go db.Lock(context.Background(), "k", Lease(time.Hour))
+	<-arrived
+	if db.Close(); len(ids) != 3 {
+		t.Errorf("got %d requests, want a get, a put and a delete", len(ids))
+	}
+}
+
+func TestAScanResumesWithinItsFirstPage(t *testing.T) {
+	page := func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("after") == "" {
+			io.WriteString(w, `{"entries": [{"key_b64": "YQ=="}, {"key_b64": "Yg=="}]}`)
+		}
+	}
+	db, _ := serve(t, page)
+	scan := db.Scan("", After(db.Scan("").Cursor()))
+	for _, hasEnded := range []bool{false, true} {
+		if !scan.Next(context.Background()) || (scan.Cursor() == "") != hasEnded {
+			t.Errorf("got the cursor %q and %v", scan.Cursor(), scan.Err())
+		}
+	}
+}
+
+func TestARetriedFollowStillWaits(t *testing.T) {
+	db, _ := serve(t, refusal(429, ErrOverloaded), func(w http.ResponseWriter, r *http.Request) {
+		if wait := r.FormValue("wait"); wait != "1ms" {
+			t.Errorf("the wait is %q", wait)
+		}
+		refusal(400, ErrInvalidArgument)(w, r)
+	})
+	db.Scan("", Follow()).Next(context.Background())
+}
+
+func TestChangeExistingHasOneDeadline(t *testing.T) {
+	db, _ := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		time.Sleep(100 * time.Millisecond)
+		w.WriteHeader(409)
+		io.WriteString(w, `{"error": {"code": "CONDITION_FAILED", "outcome": "failed", "reason": "BUCKET_EXISTS"}}`)
+	}, func(w http.ResponseWriter, r *http.Request) {
+		if got, _ := time.ParseDuration(r.FormValue("timeout")); got > (time.Minute-100*time.Millisecond)*4/5 {
+			t.Errorf("the change has the timeout %v", got)
+		}
+		acknowledge(w, r)
+	})
+	if err := db.CreateBucket(context.Background(), "b", BucketConfig{R: 1, ChangeExisting: true}); err != nil {
+		t.Error(err)
 	}
 }

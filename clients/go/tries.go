@@ -22,7 +22,8 @@ func (t *tries) run(ctx context.Context) answer {
 	for r := t.request; ctx.Err() == nil; {
 		node := t.store.endpoints[t.at]
 		if r.wait > 0 && (t.backoff > 0 || node.isSilent()) {
-			r.setWait(0) // Only a prompt answer shows that the node works.
+			// Only a prompt answer shows that the node works. With no wait at all, it would not check a followed range.
+			r.setWait(shorter(r.wait, time.Millisecond))
 		}
 		wasUnknown, due := r.unknown, time.Now().Add(r.wait)
 		a := t.store.tryAt(ctx, node, r)

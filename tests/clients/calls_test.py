@@ -188,14 +188,19 @@ class Calls(TestCase):
         self.assertEqual((bad["error"]["code"], good.get("error")), ("INVALID_ARGUMENT", None))
 
     @with_each(CLIENTS)
-    def test_a_client_can_use_every_key_that_it_can_store(self, db):
-        key = b"long/".ljust(23_000 if db.client in HTTP_CLIENTS else 65_535, b"\xff")
+    def test_a_client_uses_long_keys_and_refuses_those_that_it_could_never_delete(self, db):
+        key = b"long/".ljust(24_000 if db.client in HTTP_CLIENTS else 65_535, b"\xff")
+        too_long = key.ljust(24_470, b"!") + b"!"
         unordered = f"{db.client}-long"  # An ordered bucket has a lower limit.
         db("create_bucket", name=unordered, conflict="consistent", bucket=None)
-        for call, arguments in (("put", {"key": key + b"!", "value": b""}), ("increment", {"key": key + b"!"}),
-                                ("atomic", {"entries": [{"op": "put", "key": key + b"!", "value": b""}]})):
+        for call, arguments in (("put", {"key": too_long, "value": b""}), ("increment", {"key": too_long}),
+                                ("atomic", {"entries": [{"op": "put", "key": too_long, "value": b""}]})):
             with self.assert_error("TOO_LARGE", outcome="failed"):
                 db(call, bucket=unordered, **arguments)
+        plain = {"key": b"k" * 24_300, "bucket": unordered}  # It leaves little room for a cursor or a context.
+        db("put", value=b"a", **plain)
+        self.assertEqual(db.values(**plain), [b"a"])
+        db("delete", **plain)
         for bucket in (unordered, f"{db.client}-siblings"):
             where = {"key": key, "bucket": bucket}
             db("increment", key=key[:-1], bucket=bucket)

@@ -10,6 +10,8 @@ from harness import PATIENT_MS, CallError, Driver, TestCase, items_of, waits_at
 from processes import LONG, WAIT_S, wait_until
 
 SHORT_MS = 300
+SHORT_MS_MAX = 2000  # A client's own limit for a try is longer, so the caller still gives up first.
+CALLERS_MAX = 4
 ROUNDS = 200 if LONG else 20
 HOUR_MS = 3_600_000
 FEEDS = ("watch", "follow")
@@ -66,8 +68,8 @@ class HungNode(DeadlineTestCase):
         for db in self.drivers():
             db("put", key=b"news", value=b"1")
 
-        def succeeds(db: Driver, call: str, way: str) -> bool:
-            limit = {"timeout_ms": None} | ({} if way == "cancel" else {way: SHORT_MS})
+        def succeeds(db: Driver, call: str, way: str, limit_ms: int) -> bool:
+            limit = {"timeout_ms": None} | ({} if way == "cancel" else {way: limit_ms})
             if call != "next":
                 future = start(db, call, b"hung/%d" % next(numbers), **limit)
             else:
@@ -75,14 +77,16 @@ class HungNode(DeadlineTestCase):
                     db("watch", handle="w", key=b"news", after=cursors[db], timeout_ms=None)
                 future = db.start("next", handle="w", **limit)
             if way == "cancel":
-                concurrent.futures.wait([future], SHORT_MS / 1000)
+                concurrent.futures.wait([future], limit_ms / 1000)
                 db("cancel", request=future.id)
             return outcome_of(future) == "done"
 
         def keep_calling(db: Driver, call: str, way: str) -> None:
-            wait_until(lambda: succeeds(db, call, way), "a success", 15 if LONG else WAIT_S)
+            """The limit grows, because a client that misses it at every healthy node comes back to the frozen one."""
+            limits = (min(max(SHORT_MS, 100 * n), SHORT_MS_MAX) for n in itertools.count())
+            wait_until(lambda: succeeds(db, call, way, next(limits)), "a success", WAIT_S)
 
-        with self.frozen(self.nodes[0]), concurrent.futures.ThreadPoolExecutor(len(runs)) as pool:
+        with self.frozen(self.nodes[0]), concurrent.futures.ThreadPoolExecutor(CALLERS_MAX) as pool:
             for (db, call, way), future in [(run, pool.submit(keep_calling, *run)) for run in runs]:
                 with self.subTest(db.client, call=call, way=way):
                     future.result()

@@ -185,4 +185,29 @@ await test("bad certificates end a call only if no node has a good one", async (
   await assert.rejects(connect(untrusted).lock("k", { ...PATIENT_LOCK, signal }), /certificate/);
 });
 
+await test("a scan resumes within its first page", async () => {
+  await db.putMany([{ key: "page/a", value: "" }, { key: "page/b", value: "" }]);
+  const scan = db.scan("page/");
+  const first = await scan.next();
+  assert.ok(scan.cursor);
+  assert.deepEqual((await db.scan("page/", { after: scan.cursor }).next()).value?.key, first.value?.key);
+});
+
+await test("an idle hour counts towards a deadline, but not towards a node's silence", async (t) => {
+  let now = 0, caller = new AbortController();
+  t.mock.method(performance, "now", () => now);
+  const server = http.createServer((request, response) => {
+    if (request.method === "GET") return caller.abort();
+    now += 3_600_000;
+    const error = { code: "CONDITION_FAILED", outcome: "failed", reason: "BUCKET_EXISTS", message: "" };
+    response.writeHead(409).end(JSON.stringify({ error }));
+  });
+  const other = connect([`http://${await addressOf(server)}`, process.env.RINGKV_URL ?? ""], PATIENT);
+  for (let i = 0; i < 3; i++, now += 3_600_000, caller = new AbortController()) {
+    await assert.rejects(other.get("k", { signal: caller.signal }), { code: "CANCELLED" });
+  }
+  await assert.rejects(other.createBucket("b", { r: 1, changeExisting: true }), { code: "UNAVAILABLE" });
+  await other.close();
+});
+
 await db.close();

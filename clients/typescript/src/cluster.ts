@@ -8,6 +8,8 @@ import { FailedError, isTransient, UnknownOutcomeError } from "./errors";
 
 /** A long poll is short, because only its end shows that a node has frozen. */
 export const POLL_MS = 5000;
+/** With no wait at all, a node would not check that a range can be followed. */
+const WAIT_MS_MIN = 1;
 const FIRST_TRY_MS_MAX = 3000;
 const WHOLE_TRY_MS = 500;
 const RETRY_MS_MIN = 100;
@@ -71,7 +73,7 @@ class Tries {
   /** A try leaves time for another. The node's timeout is shorter still, so that a live node answers first. */
   async #exchange<T>({ id, wait, isLast }: Try): Promise<Success<T> | Failure> {
     const { call, cluster, endpoint, request } = this;
-    if (endpoint.silentSince !== undefined) wait &&= 0; // Only a prompt answer shows that the node works.
+    if (endpoint.silentSince !== undefined) wait &&= WAIT_MS_MIN; // Only a prompt answer shows that the node works.
     const due = performance.now() + (wait ?? 0);
     const left = call.left;
     const share = Math.min(Math.max(left * 2 / 3, Math.min(left, WHOLE_TRY_MS)), this.#limitMax);
@@ -132,7 +134,7 @@ export class Cluster {
       const answer = await tries.send<T>({ wait });
       if (!answer.error) return answer;
       await tries.advanceOrThrow(answer);
-      wait &&= 0; // The first try may have used up the caller's wait.
+      wait &&= WAIT_MS_MIN; // The first try may have used up the caller's wait.
     }
   }
 

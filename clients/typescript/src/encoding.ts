@@ -1,8 +1,8 @@
 // Checks arguments, and spells them as the HTTP port wants them.
 import { FailedError } from "./errors";
 
-/** A get must fit the key into an HTTP request's head. */
-const KEY_BYTES_MAX = 23_000;
+/** No delete could fit a longer key into the 32 KiB of an HTTP request's head. */
+const KEY_BYTES_MAX = 24_470;
 
 /** A string stands for its UTF-8. */
 export type Bytes = string | Uint8Array;

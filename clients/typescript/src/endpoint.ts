@@ -12,6 +12,8 @@ import { Slots } from "./slots";
 const ANY_BOOT = "ffffffffffffffff";
 const ANY_BOOT_MS = 60_000;
 const SILENCE_MS_MAX = 1000;
+/** The most that a pause between tries adds to a silence. */
+const GAP_MS_MAX = SILENCE_MS_MAX / 4;
 const IDLE_MS = 30_000;
 
 export interface Request {
@@ -52,6 +54,7 @@ export class Endpoint {
   readonly #agent: http.Agent;
   #boot = ANY_BOOT;
   #anyBootUntil = 0;
+  #gaveUpAt = 0;
 
   constructor(address: string | URL, { token, ca }: ConnectOptions) {
     if (!/^https?:\/\/[^@?#]+$/i.test(String(address))) {
@@ -89,7 +92,10 @@ export class Endpoint {
    */
   noteSilence(due: number): boolean {
     const now = performance.now();
-    this.silentSince = Math.min(this.silentSince ?? now, due);
+    const since = Math.min(now, due);
+    const uncounted = Math.max(since - this.#gaveUpAt - GAP_MS_MAX, 0);
+    this.silentSince = Math.min((this.silentSince ?? since) + uncounted, since);
+    this.#gaveUpAt = now;
     return now >= due && now - this.silentSince >= SILENCE_MS_MAX;
   }
 

@@ -8,6 +8,8 @@ import type { ScanOptions } from "./options";
 import { Entry, type EntryJson } from "./results";
 
 const PAGE_SIZE_DEFAULT = 1000;
+/** It lies before the first page, and is not empty, so that `while (cursor)` goes on. No node sees it. */
+const START_CURSOR = "(start)";
 
 interface PageJson {
   entries: EntryJson[];
@@ -55,13 +57,13 @@ export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanO
   const { follow, pageSize = PAGE_SIZE_DEFAULT } = options;
   if (follow && (options.reverse || options.after)) throw new TypeError("follow takes neither reverse nor after");
   let left = Math.floor(inRange("limit", options.limit ?? Infinity, 1));
-  let cursor: string | undefined = options.after ?? "";
+  let cursor: string | undefined = options.after || START_CURSOR;
 
   async function* run(): AsyncGenerator<Entry, void> {
     const nextPage = pagesOf(cluster, call, prefix, options);
     while (left > 0 && (follow || cursor !== undefined)) {
       // The last page ends at the limit, because a node has cursors only between pages.
-      const { entries, after } = await nextPage(Math.min(pageSize, left), cursor || undefined);
+      const { entries, after } = await nextPage(Math.min(pageSize, left), cursor === START_CURSOR ? undefined : cursor);
       left -= entries.length;
       for (const entry of entries) {
         call.check();

@@ -181,7 +181,8 @@ export class Store {
       const exists = error instanceof FailedError && error.reason === "BUCKET_EXISTS";
       if (!exists || !(options.existOk || options.changeExisting)) throw error;
       if (options.changeExisting && (r ?? w ?? scope ?? ttl) !== undefined) {
-        await this.changeBucket(name, { r, w, scope, ttl: options.ttl, timeout, signal });
+        const change = JSON.stringify({ r, w, scope, ttl });
+        await this.#cluster.writeOnce(call, { method: "PATCH", path: bucketPath(name), body: change });
       }
     }
   }
