@@ -8,6 +8,8 @@
 #include <functional>
 #include <utility>
 
+#include "ringkv/status.h"
+
 namespace ringkv {
 
 struct AsioContext {
@@ -20,6 +22,7 @@ struct AsioContext {
 
   std::function<void(std::function<void()>)> post;  // Any thread may call it.
   boost::asio::io_context io;
+  std::function<Status()> ensure_running = {};  // Starts Asio's thread, unless it runs already.
 };
 
 }  // namespace ringkv

@@ -8,10 +8,12 @@
 #include <ctime>
 #include <mutex>
 #include <optional>
+#include <system_error>
 #include <thread>
 #include <utility>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "runtime/asio_context.h"
 #include "runtime/asio_transport.h"
 #include "runtime/brief_spin.h"
@@ -44,7 +46,7 @@ constexpr Duration kKeepSocketsFor = std::chrono::milliseconds(20);
 struct AsioRuntime::Impl {
   using Lock = std::unique_lock<std::mutex>;
   // The thread that runs a turn.
-  enum class Runner : uint8_t { kLoop, kCaller, kCommitThread };
+  enum class Runner : uint8_t { kLoop, kCaller, kWritingCaller, kCommitThread };
   struct Job {
     Task work;
     Task then;
@@ -67,11 +69,20 @@ struct AsioRuntime::Impl {
     plan_tick();
     lane(Lane::kCommit).start(name + "-commit", std::min(read_workers, 1U), [this] { stand_in_for_loop(); });
     lane(Lane::kRead).start(name + "-read", read_workers);
-    connector = start_thread(name + "-connect", [this] {
-      const auto keep_running = boost::asio::make_work_guard(asio.io);
-      asio.io.run();
-    });
     loop = start_thread(name, [this] { turn_until_finished(); });
+  }
+
+  Status ensure_connector() {
+    if (connector.joinable()) return {};
+    try {
+      connector = start_thread(name + "-connect", [this] {
+        const auto keep_running = boost::asio::make_work_guard(asio.io);
+        asio.io.run();
+      });
+    } catch (const std::system_error& error) {
+      return unavailable(cat("can't start the thread that makes connections: ", error.what()));
+    }
+    return {};
   }
 
   void turn_until_finished() {
@@ -107,9 +118,10 @@ struct AsioRuntime::Impl {
 
   void end_turn(Lock& lock, Runner runner) {
     const Time began_at = turn_began_at;
-    takes_brief_work = runner == Runner::kLoop && brief_pace.is_quick(began_at);
+    takes_brief_work =
+        runner == Runner::kWritingCaller || (runner == Runner::kLoop && brief_pace.is_quick(began_at));
     hand_over_and_send();
-    if (brief_job) do_brief_job(lock);
+    if (brief_job) do_brief_job(lock, runner);
     if (turn_durations != nullptr) turn_durations->add(now() - began_at);
     plan_tick();
   }
@@ -124,17 +136,22 @@ struct AsioRuntime::Impl {
   }
 
   // The lock is free during the work, so that another thread can run turns if the disk hangs.
-  void do_brief_job(Lock& lock) {
+  void do_brief_job(Lock& lock, Runner runner) {
     Job job = *std::exchange(brief_job, std::nullopt);
-    loop_is_working = true;
+    loop_is_working = runner == Runner::kLoop;
+    ++unfinished_before_stop;
     lock.unlock();
     const Duration took = time_of(job.work);
     job.work = nullptr;
     lock.lock();
     loop_is_working = false;
-    lane(Lane::kCommit).give_back();
     brief_pace.note(took, now());
-    job.then();
+    // Other calls may have come meanwhile, and a caller must not run their callbacks.
+    const bool is_for_loop = runner == Runner::kWritingCaller && (stopping || !is_idle());
+    if (is_for_loop) inbox.post([this, then = std::exchange(job.then, nullptr)] { finish(then); });
+    lane(Lane::kCommit).give_back();
+    if (is_for_loop) return;
+    finish(job.then);
     hand_over_and_send();
   }
 
@@ -167,24 +184,24 @@ struct AsioRuntime::Impl {
     if (was_posted_to) keeps_sockets_until = now() + kKeepSocketsFor;
   }
 
-  bool run_on_this_thread(const Task& task) {
+  bool run_on_this_thread(const Task& task, Runner runner) {
     Lock lock(mutex, std::try_to_lock);
     if (!lock || !is_idle || stopping || has_work() || !is_idle()) return false;
     if (callers_have_sockets) {
       call_with_sockets(lock, task);
     } else {
-      caller_wants_sockets = true;
-      turn_with(lock, task);
+      caller_wants_sockets = runner == Runner::kCaller;
+      turn_with(lock, task, runner);
     }
     if (transport.has_deferred()) inbox.post([] {});
     return true;
   }
 
-  void turn_with(Lock& lock, const Task& task) {
+  void turn_with(Lock& lock, const Task& task, Runner runner) {
     turn_began_at = now();
     transport.end_rest();
     task();
-    end_turn(lock, Runner::kCaller);
+    end_turn(lock, runner);
   }
 
   // If another call is posted meanwhile, the loop's thread goes on with both.
@@ -192,7 +209,7 @@ struct AsioRuntime::Impl {
     SocketPoller::Events room;
     caller_has_come = true;
     if (now() - polled_at > kSocketsAreFreshFor) turn(lock, room, Duration(), Runner::kCaller);
-    turn_with(lock, task);
+    turn_with(lock, task, Runner::kCaller);
     while (!is_idle() && !inbox.has_tasks()) turn(lock, room, std::nullopt, Runner::kCaller);
   }
 
@@ -202,7 +219,7 @@ struct AsioRuntime::Impl {
     const Time time = now();
     if (ticks_at <= time + kLoopTick) return;
     const Time due_at = transport.has_deadlines() ? Time::min() : handler->tick_due_at();
-    if (const Time next = next_tick_at(ticked_at, due_at, time); next < ticks_at) {
+    if (const Time next = next_tick_at(ticked_at, due_at, time, handler->rest_max()); next < ticks_at) {
       ticks_at = next;
       poller.set_alarm(next);
     }
@@ -221,23 +238,25 @@ struct AsioRuntime::Impl {
   Task awaited(Task then) {
     if (stopping) return then;
     ++unfinished_before_stop;
-    return [this, then = std::move(then)] {
-      --unfinished_before_stop;
-      then();
-    };
+    return [this, then = std::move(then)] { finish(then); };
+  }
+
+  void finish(const Task& then) {
+    --unfinished_before_stop;
+    then();
   }
 
   void run(Lane which, Task work, Task then) {
-    lane(which).push([this, work = std::move(work), finish = awaited(std::move(then))]() mutable {
+    lane(which).push([this, work = std::move(work), next = awaited(std::move(then))]() mutable {
       work();
       work = nullptr;
-      inbox.post(std::move(finish));
+      inbox.post(std::move(next));
     });
   }
 
-  void run_brief(Task work, Task then) {
+  void run_brief(Task&& work, Task&& then) {
     if (takes_brief_work && !stopping && lane(Lane::kCommit).try_borrow()) {
-      brief_job = {std::move(work), awaited(std::move(then))};
+      brief_job = {std::move(work), std::move(then)};
       return;
     }
     const auto took = std::make_shared<Duration>();
@@ -274,7 +293,8 @@ struct AsioRuntime::Impl {
   SocketPoller poller;
   TaskInbox inbox{poller};
   AsioContext asio{.post = [this](Task task) { inbox.post(std::move(task)); },
-                   .io = boost::asio::io_context()};
+                   .io = boost::asio::io_context(),
+                   .ensure_running = [this] { return ensure_connector(); }};
   std::array<WorkLane, 2> lanes;
   std::atomic<bool> caller_has_come = false;  // since the loop's thread last looked
   std::atomic<bool> stays_awake = false;
@@ -321,12 +341,16 @@ void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->inbox.post(std::move(task)); }
 bool AsioRuntime::run_on_this_thread(const std::function<void()>& task) {
-  return impl_->run_on_this_thread(task);
+  return impl_->run_on_this_thread(task, Impl::Runner::kCaller);
+}
+bool AsioRuntime::write_on_this_thread(const std::function<void()>& task) {
+  return impl_->run_on_this_thread(task, Impl::Runner::kWritingCaller);
 }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
 Result<Address> AsioRuntime::listen(const Address& address, const Listener& listener,
                                     std::function<void(const std::string&)> warn) {
+  if (Status status = impl_->ensure_connector(); !status.ok()) return status;
   return impl_->transport.listen(address, listener, std::move(warn));
 }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }

@@ -1,11 +1,12 @@
 // The real loop: one thread that runs everything of a node or of a client, a thread for commits, a few for
-// reads, and TCP. Boost.Asio makes the connections, on one more thread.
+// reads, and TCP. Boost.Asio makes the connections, on a thread that starts with the first port or dial.
 //
 // A turn of the loop: wait for something, run all that is ready (bounded), on_turn_end(), then one write for
 // each connection with output. What many requests of one turn produce leaves together.
 //
 // To be "on the loop" is to hold the loop's lock. Two other threads can run turns with it: a blocking caller
-// (run_on_this_thread), and the commit thread while the loop's thread is stuck in brief work (run_brief).
+// (run_on_this_thread, write_on_this_thread), and the commit thread while the loop's thread is stuck in brief
+// work (run_brief).
 //
 // The loop leaves out the ticks that its handler doesn't need (base/environment/loop.h).
 #pragma once
@@ -28,7 +29,7 @@ namespace ringkv {
 // Its threads block all signals: a program's handlers run on its own threads.
 class AsioRuntime final : public Clock, public Executor {
  public:
-  // `read_workers` threads for Lane::kRead; 0 for a runtime without a disk, which has no lanes.
+  // Up to `read_workers` threads for Lane::kRead; 0 for a runtime without a disk, which has no lanes.
   explicit AsioRuntime(std::string thread_name, unsigned read_workers = 2);
   ~AsioRuntime() override;  // stops
   AsioRuntime(const AsioRuntime&) = delete;
@@ -62,15 +63,18 @@ class AsioRuntime final : public Clock, public Executor {
   // before posting a task whose result is awaited.
   void stay_awake_briefly();
 
-  // Before start. `is_idle` is called on the loop, and says that no call awaits its callback. Between two
-  // callers, nobody may read the sockets for up to 10 ms. So this is only for a runtime that listens on no
-  // port.
+  // Before start. `is_idle` is called on the loop, and says that no call awaits its callback.
   void admit_callers(std::function<bool()> is_idle);
 
   // From any thread but the loop's. Runs the task in a turn on this thread, which saves waking the loop's.
   // If the last caller came a moment ago, this one also reads the sockets until the handler is idle again.
   // Returns false without running it if the loop has other work, or if the handler is not idle.
+  // Between two callers, nobody may read the sockets for up to 10 ms. So the runtime must listen on no port.
   bool run_on_this_thread(const std::function<void()>& task);
+
+  // Like run_on_this_thread(), but the loop's thread keeps the sockets, and this thread does the turn's brief
+  // work, however long that takes. The loop goes on meanwhile.
+  bool write_on_this_thread(const std::function<void()>& task);
 
   // For use on the loop only, or before start.
   Transport& transport();

@@ -226,6 +226,7 @@ struct AsioTransport::Impl {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
     if (endpoints.empty()) return fail(id, unavailable("the host name resolves to no address"));
+    if (Status status = context.ensure_running(); !status.ok()) return fail(id, status);
     connection->dial = std::make_shared<AsioDial>(
         context, std::move(endpoints), stalls_of_dialed,
         [this, id](Result<tcp::socket> socket) { on_dialed(id, std::move(socket)); });

@@ -1,5 +1,6 @@
 #include "runtime/work_lane.h"
 
+#include <system_error>
 #include <utility>
 
 #include "base/check.h"
@@ -7,9 +8,31 @@
 
 namespace ringkv {
 
-void WorkLane::start(const std::string& name, unsigned threads, Task on_overdue) {
+void WorkLane::start(const std::string& name, unsigned threads_max, Task on_overdue) {
   on_overdue_ = std::move(on_overdue);
-  for (unsigned i = 0; i < threads; ++i) threads_.push_back(start_thread(name, [this] { work(); }));
+  name_ = name;
+  workers_.resize(threads_max);
+  const std::lock_guard lock(mutex_);
+  if (!workers_.empty()) start_worker(workers_.front());
+}
+
+void WorkLane::start_worker(Worker& worker) {
+  if (worker.thread.joinable()) worker.thread.join();
+  worker.thread = start_thread(name_, [this, &worker] { work(worker); });
+  worker.is_alive = true;
+  ++alive_;
+}
+
+void WorkLane::add_workers() {
+  const std::lock_guard lock(mutex_);
+  for (Worker& worker : workers_) {
+    if (alive_ >= running_ + tasks_.size()) return;
+    try {
+      if (!worker.is_alive) start_worker(worker);
+    } catch (const std::system_error&) {
+      return;  // The system has no thread to spare, so the work waits for a running one.
+    }
+  }
 }
 
 void WorkLane::stop() {
@@ -18,18 +41,21 @@ void WorkLane::stop() {
     stopping_ = true;
   }
   ready_.notify_all();
-  for (std::thread& thread : threads_) thread.join();
-  threads_.clear();
+  for (Worker& worker : workers_) {
+    if (worker.thread.joinable()) worker.thread.join();
+  }
+  workers_.clear();
 }
 
 void WorkLane::push(Task task) {
-  CHECK(!threads_.empty());
+  CHECK(!workers_.empty());
   const std::lock_guard lock(mutex_);
   tasks_.push_back(std::move(task));
   ++unannounced_;
 }
 
 void WorkLane::wake() {
+  if (unannounced_ > 0) add_workers();
   for (; unannounced_ > 0; --unannounced_) ready_.notify_one();
 }
 
@@ -48,11 +74,15 @@ void WorkLane::give_back() {
   if (!tasks_.empty()) ready_.notify_one();
 }
 
-void WorkLane::work() {
+void WorkLane::work(Worker& self) {
   std::unique_lock lock(mutex_);
   while (!stopping_ || !tasks_.empty()) {
     if (tasks_.empty() || is_borrowed_) {
-      wait(lock);
+      if (&self == &workers_.front()) {
+        wait(lock);
+      } else if (ready_.wait_for(lock, kSpareThreadEndsAfter) == std::cv_status::timeout && tasks_.empty()) {
+        break;
+      }
       continue;
     }
     Task task = std::move(tasks_.front());
@@ -64,6 +94,8 @@ void WorkLane::work() {
     lock.lock();
     --running_;
   }
+  self.is_alive = false;
+  --alive_;
 }
 
 void WorkLane::wait(std::unique_lock<std::mutex>& lock) {

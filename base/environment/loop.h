@@ -24,14 +24,16 @@ class LoopHandler {
 
   // The loop may leave out the ticks before this time. Time::min() asks for every tick, and Time::max() for
   // none. A resting loop asks again after each turn, so this must be cheap. Periodic work that may come
-  // kLoopRestMax late need not be named.
+  // rest_max() late need not be named.
   virtual Time tick_due_at() const { return Time::min(); }
+  // A handler without peers and clients may rest longer. The loop asks this together with tick_due_at().
+  virtual Duration rest_max() const { return kLoopRestMax; }
 };
 
 // Returns the time of the next tick: the first one that a loop without rests would have at or after both
 // `due_at` and `now`. A rest therefore delays nothing that tick_due_at() names.
-constexpr Time next_tick_at(Time last_tick, Time due_at, Time now) {
-  const Duration wait = std::min(std::max(due_at, now), last_tick + kLoopRestMax) - last_tick;
+constexpr Time next_tick_at(Time last_tick, Time due_at, Time now, Duration rest_max = kLoopRestMax) {
+  const Duration wait = std::min(std::max(due_at, now), last_tick + rest_max) - last_tick;
   return last_tick + kLoopTick * std::max<int64_t>(1, (wait + kLoopTick - Duration(1)) / kLoopTick);
 }
 

@@ -3,7 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <filesystem>
+#include <fstream>
 #include <future>
+#include <string>
 #include <thread>
 
 #include "base/environment/listeners.h"
@@ -19,7 +22,9 @@ class CountingLoop final : public LoopHandler {
   }
   void on_turn_end() override { ++turns; }
   Time tick_due_at() const override { return due_at; }
+  Duration rest_max() const override { return rest; }
 
+  Duration rest = kLoopRestMax;
   Time due_at = Time::min();
   int ticks = 0;
   int turns = 0;
@@ -69,6 +74,56 @@ TEST(AsioRuntime, LeavesOutTicksThatItsHandlerDoesNotNeed) {
   ASSERT_EQ(loop.three_ticks.get_future().wait_for(kPatience), std::future_status::ready);
 
   EXPECT_GT(runtime.now() - started_at, 2 * kLoopRestMax);
+}
+
+TEST(AsioRuntime, RestsAsLongAsItsHandlerAllows) {
+  CountingLoop loop;
+  loop.due_at = Time::max();
+  loop.rest = 2 * kLoopRestMax;
+  AsioRuntime runtime("test", 0);
+  const Time started_at = runtime.now();
+  runtime.start(loop);
+
+  ASSERT_EQ(loop.three_ticks.get_future().wait_for(kPatience), std::future_status::ready);
+
+  EXPECT_GE(runtime.now() - started_at, 3 * loop.rest);
+}
+
+int threads_named(const std::string& wanted) {
+  int count = 0;
+  for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task")) {
+    std::string name;
+    std::ifstream(thread.path() / "comm") >> name;
+    if (name == wanted) ++count;
+  }
+  return count;
+}
+
+TEST(AsioRuntime, StartsThreadsOnDemandAndEndsIdleReadWorkers) {
+  CountingLoop loop;
+  AsioRuntime runtime("lazy", 4);
+  runtime.start(loop);
+  const auto comes_to = [&](int workers) {
+    for (const Time until = runtime.now() + kPatience; runtime.now() < until;) {
+      if (threads_named("lazy-read") == workers) return true;
+      std::this_thread::sleep_for(kLoopTick);
+    }
+    return false;
+  };
+  EXPECT_EQ(threads_named("lazy-connect"), 0);
+  EXPECT_EQ(threads_named("lazy-read"), 1);
+
+  for (const int reads : {3, 9}) {
+    std::promise<void> release;
+    runtime.post([&runtime, reads, released = release.get_future().share()] {
+      for (int i = 0; i < reads; ++i)
+        runtime.run(
+            Lane::kRead, [released] { released.wait(); }, [] {});
+    });
+    EXPECT_TRUE(comes_to(std::min(reads, 4)));
+    release.set_value();
+    EXPECT_TRUE(comes_to(1));
+  }
 }
 
 // Commits begin and answers leave only at the end of a turn.

@@ -32,5 +32,15 @@ TEST(BriefWorkPace, ADiskThatIsAlwaysALittleSlowIsLeftAloneUntilItRecovers) {
   EXPECT_TRUE(pace.is_quick(now));
 }
 
+TEST(BriefWorkPace, AWriteThatIsPreemptedNowAndThenIsNoSlowDisk) {
+  BriefWorkPace pace;
+  const Time now(std::chrono::hours(1));
+
+  for (int i = 0; i < 100; ++i) {
+    pace.note(i % 10 == 0 ? std::chrono::milliseconds(12) : kQuickWrite, now);
+    ASSERT_TRUE(pace.is_quick(now));
+  }
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "runtime/asio_runtime.h"
+#include "runtime/work_lane.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"
 
@@ -57,6 +58,11 @@ class TurnsOnOtherThreads : public testing::Test, private LoopHandler {
   // A tick of the loop may be in the way.
   void call(const Task& task) {
     while (!runtime.run_on_this_thread(task)) std::this_thread::yield();
+  }
+
+  void write(const Task& work, const Task& then) {
+    const Task task = [&] { at_turn_end = [&] { runtime.run_brief(work, then); }; };
+    while (!runtime.write_on_this_thread(task)) std::this_thread::yield();
   }
 
   EventLog events;
@@ -189,6 +195,50 @@ TEST_F(TurnsOnOtherThreads, ACallerReadsItsReplyButRunsNoPostedTask) {
   });
   EXPECT_EQ(ran_on.get_future().get(), loop_thread);
   runtime.stop();
+}
+
+TEST_F(TurnsOnOtherThreads, AWritingCallerDoesBriefWorkAndItsContinuation) {
+  start();
+  std::vector<std::thread::id> threads;
+  const Task note = [&] { threads.push_back(get_id()); };
+
+  write(note, note);
+
+  runtime.stop();
+  EXPECT_EQ(threads, std::vector(2, get_id()));
+}
+
+TEST_F(TurnsOnOtherThreads, TheLoopServesWhileAWritingCallerHangsAndKeepsTheCallbacks) {
+  start();
+  std::thread::id continued_on;
+
+  write(
+      [&] {
+        std::this_thread::sleep_for(3 * WorkLane::kLoanOverdueAfter);
+        runtime.post([this] { is_idle = false; });
+        EXPECT_EQ(thread_of_a_post(), loop_thread);
+      },
+      [&] { continued_on = get_id(); });
+
+  runtime.stop();
+  EXPECT_EQ(continued_on, loop_thread);
+}
+
+TEST_F(TurnsOnOtherThreads, StopWaitsForAWritingCaller) {
+  start();
+  std::future<void> stopped;
+  bool has_continued = false;
+
+  write(
+      [&] {
+        stopped = std::async(std::launch::async, [this] { runtime.stop(); });
+        EXPECT_EQ(stopped.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);
+      },
+      [&] { has_continued = true; });
+
+  stopped.wait();
+  EXPECT_TRUE(has_continued);
+  EXPECT_FALSE(runtime.write_on_this_thread([] { FAIL(); }));
 }
 
 }  // namespace
