@@ -22,7 +22,7 @@ set(RINGKV_LARGE_UNIT_cold
   "^node/(monitoring|security)/"
   "^node/c_api/(bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."
-  "^node/(security_options|site_health|store_recovery)\\."
+  "^node/(db_options|security_options|site_health|store_recovery)\\."
   "^node/doors/http/((bucket|console|maintenance|plan|report|site)_routes|(group_sample|openapi)_route)\\."
   "^node/doors/http/(member_gathering|shared_reports)\\."
   "^replication/topology/"

@@ -1,9 +1,6 @@
 // A peer in this process: a Node on the real loop, disk and network.
 #include "ringkv/db.h"
 
-#include <unistd.h>
-
-#include <array>
 #include <atomic>
 #include <filesystem>
 #include <functional>
@@ -26,7 +23,7 @@
 #include "client/api/calls/inherited_store.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/mirror/mirror_host.h"
-#include "node/doors/http/browser_guard.h"
+#include "node/db_options.h"
 #include "node/host_security.h"
 #include "node/monitoring/recent_warnings.h"
 #include "node/node.h"
@@ -37,12 +34,10 @@
 #include "runtime/brief_spin.h"
 #include "runtime/process_metrics.h"
 #include "runtime/system_random.h"
-#include "runtime/tls/tls_random.h"
 #include "storage/engine/data_directory.h"
+#include "storage/engine/unkept_directory.h"
 #include "storage/rocksdb/rocksdb_engine.h"
 #include "storage/rocksdb/rocksdb_forks.h"
-#include "util/address.h"
-#include "util/local_path.h"
 
 namespace ringkv {
 namespace {
@@ -51,210 +46,39 @@ constexpr Duration kStopPatience = std::chrono::seconds(20);
 constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
 constexpr Duration kCancelCheckPause = std::chrono::milliseconds(50);
 constexpr std::chrono::microseconds kQuickCall{100};
-constexpr uint64_t kMemoryBytesMin = uint64_t{32} << 20;
-constexpr size_t kRingSecretBytes = 32;
+// A Db without ports rests this long once its disk has been quiet for kQuietBeforeLongRest. Its buffered
+// writes have been synced by then.
+constexpr Duration kLongRest = std::chrono::milliseconds(500);
+constexpr Duration kQuietBeforeLongRest = std::chrono::seconds(2);
 // The last one gives disk back, which may take hours.
 constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
 
-// Options::memory_bytes, shared out. A sixth is left for leaves, operations and what else grows with use.
-// Memory beyond the default is usually given for large data, so half of it goes to the engine, whose indexes
-// and filters need only 2 bytes for each key.
-struct MemoryShares {
-  explicit MemoryShares(uint64_t bytes)
-      : heads(bytes / 4 - beyond_default(bytes) / 12),
-        engine(std::max(bytes / 3, kMemoryBytesMin / 2) + beyond_default(bytes) / 6),
-        records(bytes - bytes / 6 - heads - engine) {}
-
-  static uint64_t beyond_default(uint64_t bytes) { return bytes - std::min(bytes, Options().memory_bytes); }
-
-  uint64_t heads;    // without which each put reads what it replaces
-  uint64_t engine;   // memtables; indexes, filters and some blocks
-  uint64_t records;  // for gets: in a block a small one would take twenty times the room
-};
-
-class CallbackLog final : public Log {
+// Leaves the lines of an inline write to the loop, because the caller may hold a lock that Options::log
+// needs.
+class LogOffCallers final : public Log {
  public:
-  explicit CallbackLog(const Options& options) : severity_(options.log_severity), log_(options.log) {}
+  static inline thread_local bool is_caller = false;
 
-  bool wants(LogLevel level) const override {
-    return log_ && static_cast<uint8_t>(level) >= static_cast<uint8_t>(severity_);
-  }
+  LogOffCallers(Log& next, AsioRuntime& runtime) : next_(next), runtime_(runtime) {}
+
+  bool wants(LogLevel level) const override { return next_.wants(level); }
   void write(LogLevel level, std::string_view room, std::string_view message) override {
-    log_(static_cast<LogSeverity>(level), room, message);
+    if (!is_caller) return next_.write(level, room, message);
+    runtime_.post([&next = next_, level, from = std::string(room), text = std::string(message)] {
+      next.write(level, from, text);
+    });
   }
 
  private:
-  const LogSeverity severity_;
-  const std::function<void(LogSeverity, std::string_view, std::string_view)> log_;
+  Log& next_;
+  AsioRuntime& runtime_;
 };
-
-std::string host_name() {
-  std::array<char, 65> name{};
-  if (gethostname(name.data(), name.size() - 1) != 0) return "node";
-  return name.data();
-}
-
-std::optional<PlacerKind> placer_kind(std::optional<Placer> placer) {
-  if (!placer) return std::nullopt;
-  return *placer == Placer::kHashed ? PlacerKind::kHashed : PlacerKind::kBalanced;
-}
-
-Founding founding_of(const Options& options) {
-  const Founding defaults;
-  return {.bootstrap = options.bootstrap,
-          .replicas = options.replicas.value_or(defaults.replicas),
-          .partitions = options.partitions.value_or(defaults.partitions),
-          .placer = placer_kind(options.placer).value_or(defaults.placer),
-          .rack = options.rack.value_or(defaults.rack),
-          .weight = options.weight.value_or(defaults.weight),
-          .secret = secret_random_bytes(kRingSecretBytes),
-          .site = options.site.value_or(""),
-          .host = options.host.value_or("")};
-}
-
-Identity drawn_identity(const Options& options, Random& random) {
-  return {.node = NodeId{random.next()},
-          .disk = DiskId{random.next()},
-          .name = options.name.empty() ? host_name() : options.name};
-}
-
-// No cluster can know a peer port that the system has just picked.
-FoundingRules founding_rules_of(const Options& options) {
-  const Result<HostPort> peer = host_port_from(options.peer_address);
-  const bool may_be_known = peer.ok() && (peer->port != 0 || !options.advertised_peer_address.empty());
-  return {.nodes_expected = options.bootstrap_expect.value_or(0),
-          .listen_for = may_be_known ? Duration(options.bootstrap_wait) : Duration(),
-          .timeout = options.bootstrap_timeout};
-}
-
-Status check_bootstrap_expect(const Options& options) {
-  if (!options.bootstrap_expect) return {};
-  const uint32_t expected = *options.bootstrap_expect;
-  if (options.bootstrap || options.plan_only) {
-    return invalid_argument(cat("--bootstrap-expect can't be combined with ",
-                                options.bootstrap ? "--bootstrap or --dev" : "--plan-only"));
-  }
-  if (expected < 1 || expected > kMembersMax)
-    return invalid_argument(cat("--bootstrap-expect must be 1 to ", kMembersMax, ", not ", expected));
-  if (options.join.size() + 1 >= expected) return {};
-  return invalid_argument(cat("--bootstrap-expect ", expected, " needs the peer addresses of at least ",
-                              expected - 1, " other nodes in --join, which has ", options.join.size()));
-}
-
-Status check_overload_options(const Options::Overload& overload) {
-  if (overload.queue_delay.count() < 0 || overload.queue_delay > std::chrono::seconds(1))
-    return invalid_argument("--queue-delay (Options::overload.queue_delay) must be between 0 and 1s");
-  if (overload.slow_after.count() < 0 || overload.slow_after > std::chrono::hours(24))
-    return invalid_argument("--slow-after (Options::overload.slow_after) must be between 0 and 24h");
-  return {};
-}
-
-Status check_label_option(std::string_view label, const std::optional<std::string>& name) {
-  if (!name) return {};
-  const Status status = check_name(label, *name);
-  if (!name->empty()) return status;
-  return status.with_message(
-      cat(status.message(), ". --", label, " (Options::", label,
-          ") is set but empty. If it comes from a variable or a zone label, check that this has a value. "
-          "Otherwise leave the setting out"));
-}
-
-// Every start checks these, because `keep_labels` must not hide a label that is missing or malformed.
-Status check_label_options(const Options& options) {
-  if (Status status = check_label_option("rack", options.rack); !status.ok()) return status;
-  if (Status status = check_label_option("site", options.site); !status.ok()) return status;
-  if (Status status = check_label_option("host", options.host); !status.ok()) return status;
-  if (options.weight && !(*options.weight > 0 && *options.weight <= 100))
-    return invalid_argument(cat("weight must be above 0 and at most 100, not ", *options.weight));
-  return {};
-}
-
-// What stands against a first start with these options.
-Status check_first_start(const std::string& directory, const Options& options) {
-  if (options.bootstrap && !options.join.empty())
-    return invalid_argument("--bootstrap creates a cluster and --join joins one: give only one of them");
-  if (Status status = check_security_of_first_start(options); !status.ok()) return status;
-  if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
-  if (options.join.empty()) {
-    return invalid_argument(
-        cat(directory,
-            " holds no data yet. Use --bootstrap (Options::bootstrap) to create a cluster, --join HOST:PORT "
-            "(Options::join) to join one, or --dev for a single test node"));
-  }
-  if (options.peer_address.empty())
-    return invalid_argument(
-        "to join a cluster, this node needs an address that the members can reach: set --peer HOST:PORT "
-        "(Options::peer_address)");
-  for (const std::string& seed : options.join) {
-    if (const Result<HostPort> address = host_port_from(seed); !address.ok())
-      return invalid_argument(cat("--join: ", address.status().message()));
-  }
-  return {};
-}
-
-// At the first start the identity is drawn; later it is what the directory says. One that never became a
-// member, under another name, is drawn anew.
-Result<Identity> identity_of(DataDirectory& directory, const Options& options, Random& random) {
-  if (Status status = check_label_options(options); !status.ok()) return status;
-  const bool renamed = !options.name.empty() && options.name != directory.identity().name;
-  if (directory.has_identity() && directory.identity().cluster) {
-    if (!renamed) return directory.identity();
-    return invalid_argument(cat(directory.path().string(), " belongs to node ",
-                                display_key(directory.identity().name), ", not ", display_key(options.name),
-                                ": use that name, or another data directory"));
-  }
-  if (Status status = check_first_start(directory.path().string(), options); !status.ok()) return status;
-  if (directory.has_identity() && !renamed && !options.bootstrap) return directory.identity();
-  const Identity made = drawn_identity(options, random);
-  if (Status status = check_name("node name", made.name); !status.ok()) return status;
-  // Before it is bound to a name: a start with a wrong flag leaves nothing behind.
-  if (options.bootstrap || options.bootstrap_expect) {
-    const Result<RingDescription> ring = found_ring(made, founding_of(options));
-    if (!ring.ok()) return ring.status();
-  }
-  if (Status status = directory.write_identity(made); !status.ok()) return status;
-  return made;
-}
-
-// Where others find what listens at `listening`.
-Result<Address> advertised(std::string_view flag, const Address& listening, const Address& given) {
-  if (!given.empty()) {
-    const Result<HostPort> address = host_port_from(given);
-    if (!address.ok()) return address.status();
-    if (given.size() > kAddressBytesMax)
-      return invalid_argument(cat("--advertise-", flag, " has more than ", kAddressBytesMax, " bytes"));
-    return given;
-  }
-  const Result<HostPort> address = host_port_from(listening);
-  if (!address.ok()) return address.status();
-  if (address->host == "0.0.0.0" || address->host == "::") {
-    return invalid_argument(cat(listening, " listens on every address of this machine: add --advertise-",
-                                flag, " HOST:PORT to say which one others should connect to"));
-  }
-  return listening;
-}
-
-// A wildcard is no error here. The node's other advertised addresses give the host, or else it is loopback.
-Result<Address> advertised_resp(const Options& options, const Address& listening, const Address& client,
-                                const Address& peer) {
-  if (!options.advertised_resp_address.empty())
-    return advertised("resp", listening, options.advertised_resp_address);
-  Result<HostPort> address = host_port_from(listening);
-  if (!address.ok()) return address.status();
-  const bool is_wildcard = address->host == "0.0.0.0" || address->host == "::";
-  // The client port listens on loopback by default, which other machines can't reach.
-  const bool is_local = options.advertised_client_address.empty() &&
-                        (client.starts_with("127.") || client.starts_with("[::1]"));
-  const Address& other = client.empty() || (is_local && !peer.empty()) ? peer : client;
-  const Result<HostPort> named = host_port_from(is_wildcard ? other : options.resp_address);
-  address->host = named.ok() ? named->host : "localhost";
-  return address->to_text();
-}
 
 class Peer final : public Db, public MirrorHost, private LoopHandler {
  public:
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
       : durability_(options.durability),
+        inline_writes_(options.inline_writes),
         callback_log_(options),
         directory_(std::move(directory)),
         identity_(std::move(identity)),
@@ -323,6 +147,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
         ready.set_value(std::move(status));
       });
     });
+    runtime_.admit_callers([this] { return serves_ && is_alone_ && backlog_.is_idle(); });
     runtime_.start(*this);
     started_ = true;
     std::future<Status> outcome = ready.get_future();
@@ -392,6 +217,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   }
 
   Result<Address> listen(const Listener& listener, const Address& at) {
+    has_ports_ = true;
     return runtime_.listen(at, listener,
                            [this](const std::string& complaint) { log_.warning("node", complaint); });
   }
@@ -414,7 +240,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   // Whether it served until now. What was posted before is still answered, nothing is posted afterwards.
   bool stop_serving() {
     const std::lock_guard lock(mutex_);
-    return std::exchange(serves_, false);
+    return serves_.exchange(false);
   }
 
   // False: closed, and no task was made.
@@ -432,17 +258,29 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     if (get != nullptr && request.caller_waits && request.timeout > Duration()) {
       if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));
     }
+    if (inline_writes_ && is_quick(request) && write_inline(request, done)) return;
     if (!is_quick(request) || is_spinning_.exchange(true))
       return submit_to_loop(std::move(request), std::move(done));
     // Only one caller spins, because more would take the cores from the threads that do the work.
-    auto answered = std::make_shared<std::atomic<bool>>(false);
+    const uint64_t spin = ++last_spin_;
     runtime_.stay_awake_briefly();
-    submit_to_loop(std::move(request), [answered, done = std::move(done)](ClientReply reply) {
+    submit_to_loop(std::move(request), [this, spin, done = std::move(done)](ClientReply&& reply) {
       done(std::move(reply));
-      *answered = true;
+      answered_spin_ = spin;
     });
-    spin_until(kQuickCall, [&answered] { return answered->load(); });
+    spin_until(kQuickCall, [this, spin] { return answered_spin_ == spin; });
     is_spinning_ = false;
+  }
+
+  // Returns false, and moves nothing, if the call must be posted.
+  bool write_inline(ClientRequest& request, CallBacklog::Done& done) {
+    const auto* put = std::get_if<ClientPut>(&request.body);
+    if (put == nullptr || put->first_tried) return false;
+    const auto write = [&] { session_->submit(std::move(request), std::move(done)); };
+    LogOffCallers::is_caller = true;
+    const bool is_taken = runtime_.write_on_this_thread(std::cref(write));
+    LogOffCallers::is_caller = false;
+    return is_taken;
   }
 
   // Whether the caller blocks for a request that waits neither for a sync nor for another node.
@@ -452,7 +290,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
            (put == nullptr || put->durability.value_or(durability_) == Durability::kBuffered);
   }
 
-  void submit_to_loop(ClientRequest request, std::function<void(ClientReply)> done) {
+  void submit_to_loop(ClientRequest&& request, CallBacklog::Done&& done) {
     if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
       done = of_repetition(*put, std::move(done));
     if (!is_thread_of(*this)) backlog_.hold_up_caller();
@@ -470,18 +308,25 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   }
 
   void on_tick(Time now) override {
+    if (has_used_disk() || node_->life()->off_loop()) disk_used_at_ = now;
+    if (node_->serving()) commits_at_tick_ = node_->life()->commits();
+    is_quiet_ = !has_ports_ && now - disk_used_at_ >= kQuietBeforeLongRest;
     node_->on_tick(now);
     session_->on_tick(now);
-    is_alone_.store(node_->serving() && node_->life()->ring().description().members.size() == 1,
-                    std::memory_order_relaxed);
     security_.on_tick(now, *node_);
   }
   Time tick_due_at() const override {
     return closing_ || session_->has_waiting() ? Time::min() : node_->tick_due_at();
   }
+  Duration rest_max() const override {
+    return is_quiet_ && !has_used_disk() && backlog_.is_idle() ? kLongRest : kLoopRestMax;
+  }
+  bool has_used_disk() const { return !node_->serving() || node_->life()->commits() != commits_at_tick_; }
   void on_turn_end() override {
     if (closing_) stop_node_once_it_has_all_writes();
     node_->on_turn_end();
+    is_alone_.store(node_->serving() && node_->life()->ring().description().members.size() == 1,
+                    std::memory_order_relaxed);
   }
 
   // Those that wait behind another were accepted too, and a node that stops would refuse them.
@@ -494,7 +339,8 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   Environment environment(const Options& options) {
     RocksdbOptions engine{.path = directory_->db_path(),
                           .memory_bytes = MemoryShares(options.memory_bytes).engine,
-                          .may_create = true};
+                          .may_create = true,
+                          .memory_env = options.in_memory ? new_rocksdb_memory_env() : nullptr};
     return {.clock = runtime_,
             .transport = runtime_.transport(),
             .executor = runtime_,
@@ -567,18 +413,25 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
 
   const ProcessMark process_;
   const Durability durability_;
+  const bool inline_writes_;
   CallbackLog callback_log_;
-  RecentWarnings log_{callback_log_, [this] { return runtime_.wall_now(); }};
   SystemRandom random_;
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
   const Identity identity_;
   std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
   DurationHistogram turn_durations_;
   mutable AsioRuntime runtime_;
+  LogOffCallers log_off_callers_{callback_log_, runtime_};
+  RecentWarnings log_{log_off_callers_, [this] { return runtime_.wall_now(); }};
   HostSecurity security_;
   LocalReader local_reader_{runtime_};
   std::atomic<bool> is_alone_ = false;  // The cluster has no other member.
   std::atomic<bool> is_spinning_ = false;
+  uint64_t last_spin_ = 0;  // of the caller that spins
+  std::atomic<uint64_t> answered_spin_ = 0;
+  uint64_t commits_at_tick_ = 0;  // These three belong to the loop.
+  Time disk_used_at_;
+  bool is_quiet_ = false;
   std::unique_ptr<Node> node_;
   std::unique_ptr<Session> session_;  // beside the node
   CallBacklog backlog_{[this](ClientRequest&& request, CallBacklog::Done&& done) {
@@ -594,17 +447,20 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   Address http_address_;
   Address resp_address_;
   mutable std::mutex mutex_;
-  bool serves_ = false;  // under the mutex
+  std::atomic<bool> serves_ = false;  // It changes under the mutex.
+  bool has_ports_ = false;
   bool started_ = false;
   std::once_flag closed_;
   Status close_status_;
 };
 
-Result<std::unique_ptr<Db>> open_peer(const Options& options) {
-  Result<std::unique_ptr<DataDirectory>> directory = DataDirectory::open(options.data_directory);
+Result<std::unique_ptr<Db>> open_peer(const Options& given) {
+  const Options options = with_implied_options(given);
+  Result<std::unique_ptr<DataDirectory>> directory =
+      options.in_memory ? open_unkept_directory() : DataDirectory::open(options.data_directory);
   if (!directory.ok()) return directory.status();
   SystemRandom random;
-  Result<Identity> identity = identity_of(**directory, options, random);
+  Result<Identity> identity = identity_for_start(**directory, options, random);
   if (!identity.ok()) return identity.status();
   auto peer = std::make_unique<Peer>(options, std::move(*directory), std::move(*identity));
   if (Status status = peer->start(options); !status.ok()) return status;
@@ -614,23 +470,7 @@ Result<std::unique_ptr<Db>> open_peer(const Options& options) {
 }  // namespace
 
 Result<std::unique_ptr<Db>> Db::open(const Options& options) {
-  if (options.data_directory.empty())
-    return invalid_argument("a data directory is needed: set --data DIR (Options::data_directory)");
-  for (const std::string* path : {&options.data_directory, &options.audit_file, &options.cluster_secret_file,
-                                  &options.tls_cert, &options.tls_key, &options.tls_ca}) {
-    if (Status status = check_local_path(*path); !status.ok()) return status;
-  }
-  if (options.memory_bytes < kMemoryBytesMin) {
-    return invalid_argument(cat("--memory (Options::memory_bytes) must be at least ",
-                                human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
-  }
-  if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
-  if (Status status = check_overload_options(options.overload); !status.ok()) return status;
-  if (options.http_idle_timeout < std::chrono::seconds(1) ||
-      options.http_idle_timeout > std::chrono::hours(24))
-    return invalid_argument("--http-idle-timeout (Options::http_idle_timeout) must be between 1s and 24h");
-  if (Status status = check_security_options(options); !status.ok()) return status;
-  if (Status status = BrowserGuard::check_host_names(options.http_hosts); !status.ok()) return status;
+  if (Status status = check_db_options(options); !status.ok()) return status;
   if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
   // A node that has its identity waits for space by itself, and tells its clients meanwhile. This loop is for
   // the few small files that a first start writes before that.

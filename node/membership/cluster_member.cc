@@ -386,7 +386,7 @@ void ClusterMember::on_tick(Time now) {
   // address of it, and takes no word of a stranger.
   for (const NodeId node : std::exchange(behind_, {})) traffic_.send(node, chosen_ring());
   with_outbox([&](GossipOutbox& outbox) {
-    detector_->tick(moment(), outbox);
+    if (may_have_peers()) detector_->tick(moment(), outbox);
     gossip_->tick(now, detector_->down(), outbox);
     register_.tick(now, outbox);
     vote_gate_.advance(now, outbox);
@@ -407,6 +407,7 @@ void ClusterMember::on_tick(Time now) {
 
 Time ClusterMember::tick_due_at() const {
   if (is_busy()) return ticks_at_;
+  if (!may_have_peers()) return Time::max();
   return std::max(ticks_at_, std::min(detector_->tick_due_at(), state_updated_at_ + kStatePause));
 }
 

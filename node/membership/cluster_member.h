@@ -161,6 +161,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void take_outcome();
   void update_view();
   void update_view_unless_calm();
+  bool may_have_peers() const { return !settings_.self.peer_address.empty() || !others_.empty(); }
   bool is_busy() const;
   void assume_other_sites_are_far(ClusterView& view) const;
   void apply_round_trips();

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <cstdint>
+#include <fstream>
 #include <future>
 #include <memory>
 #include <string>
@@ -15,8 +17,9 @@
 namespace ringkv {
 namespace {
 
-// The parameter says whether the calls go through a Client.
-class CallsOfManyThreads : public testing::TestWithParam<bool> {
+enum class CallsGoTo : uint8_t { kDb, kInlineDb, kClient };
+
+class CallsOfManyThreads : public testing::TestWithParam<CallsGoTo> {
  protected:
   void SetUp() override {
     Options options;
@@ -26,10 +29,11 @@ class CallsOfManyThreads : public testing::TestWithParam<bool> {
     options.name = "n1";
     options.client_address = "127.0.0.1:0";
     options.durability = Durability::kBuffered;
+    options.inline_writes = GetParam() == CallsGoTo::kInlineDb;
     Result<std::unique_ptr<Db>> db = Db::open(options);
     ASSERT_TRUE(db.ok()) << db.status().to_string();
     db_ = *std::move(db);
-    if (!GetParam()) return;
+    if (GetParam() != CallsGoTo::kClient) return;
     Result<std::unique_ptr<Client>> client = Client::connect({.nodes = {db_->client_address()}});
     ASSERT_TRUE(client.ok()) << client.status().to_string();
     client_ = *std::move(client);
@@ -87,7 +91,71 @@ TEST_P(CallsOfManyThreads, EveryIncrementCounts) {
   EXPECT_EQ(*store().increment("n", 1), 1501);
 }
 
-INSTANTIATE_TEST_SUITE_P(DbAndClient, CallsOfManyThreads, testing::Bool());
+INSTANTIATE_TEST_SUITE_P(DbAndClient, CallsOfManyThreads,
+                         testing::Values(CallsGoTo::kDb, CallsGoTo::kInlineDb, CallsGoTo::kClient));
+
+class InlineWrites : public testing::Test {
+ protected:
+  std::unique_ptr<Db> open(bool inline_writes) {
+    Options options;
+    options.data_directory = (directory_.path() / "n1").string();
+    options.bootstrap = true;
+    options.replicas = 1;
+    options.durability = Durability::kBuffered;
+    options.inline_writes = inline_writes;
+    return *Db::open(options);
+  }
+
+ private:
+  TempDirectory directory_;
+};
+
+// Returns -1 if the kernel doesn't count them.
+int64_t bytes_written_by_this_thread() {
+  std::ifstream counts("/proc/thread-self/io");
+  int64_t count = 0;
+  for (std::string name; counts >> name >> count;) {
+    if (name == "wchar:") return count;
+  }
+  return -1;
+}
+
+TEST_F(InlineWrites, TheCallerWritesToTheDiskOnlyWithTheOption) {
+  if (bytes_written_by_this_thread() < 0) GTEST_SKIP() << "the kernel has no I/O accounting";
+  for (const bool inline_writes : {false, true}) {
+    const std::unique_ptr<Db> db = open(inline_writes);
+    bool has_written = false;
+    for (int i = 0; i < (inline_writes ? 10'000 : 50) && !has_written; ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));  // The loop ends its turn meanwhile.
+      const int64_t before = bytes_written_by_this_thread();
+      ASSERT_TRUE(db->put("k", std::string(1000, 'v')).ok());
+      has_written = bytes_written_by_this_thread() >= before + 1000;
+    }
+    EXPECT_EQ(has_written, inline_writes);
+  }
+}
+
+TEST_F(InlineWrites, ACloseAmongWritersKeepsExactlyTheAcknowledgedWrites) {
+  std::atomic<int64_t> acknowledged = 0;
+  for (size_t count = 1; count <= 3; ++count) {
+    const std::unique_ptr<Db> db = open(true);
+    const int64_t enough = acknowledged + 200;
+    std::vector<std::thread> writers(count);
+    for (std::thread& writer : writers) {
+      writer = std::thread([&] {
+        while (db->increment("n", 1).ok()) ++acknowledged;
+      });
+    }
+    for (int i = 0; i < 10'000 && acknowledged < enough; ++i)
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+
+    EXPECT_TRUE(db->close().ok());
+    for (std::thread& writer : writers) writer.join();
+  }
+
+  EXPECT_GE(acknowledged, 600);
+  EXPECT_EQ(*open(true)->increment("n", 1), acknowledged + 1);
+}
 
 }  // namespace
 }  // namespace ringkv
