@@ -102,6 +102,8 @@ rocksdb::DBOptions database_options(rocksdb::Env& env, const RocksdbSizes& sizes
   database.allow_concurrent_memtable_write = false;  // Only the commit thread writes.
   database.listeners = {std::make_shared<GivingWay>(), std::make_shared<NoResuming>()};
   database.max_open_files = sizes.open_files;
+  // RocksDB would start 15 threads for each family, although it opens at most 16 files at the start.
+  database.max_file_opening_threads = 1;
   database.bytes_per_sync = kMiB;
   // All families leave the log together. Otherwise a rarely flushed family keeps an old log alive, and damage
   // in it would lie behind what the other families have in table files: RocksDB could not open at all.
@@ -168,9 +170,13 @@ RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
   data.memtable_whole_key_filtering = true;
   data.memtable_factory = token_memtable_factory(sizes.memtable_bytes);
   data.level0_file_num_compaction_trigger = kDataFilesOfLevel0;
+  // Each batch adds a journal entry and erases one. These keys have no token, so they get the smallest index.
+  // Its lists still save time, because they compare the first 8 bytes as a number.
+  auto digests = family;
+  digests.memtable_factory = token_memtable_factory(0);
   tuning.families = {{rocksdb::kDefaultColumnFamilyName, family},
                      {"data", data},
-                     {"digests", family},
+                     {"digests", digests},
                      {"hints", family},
                      {"meta", family}};
   return tuning;

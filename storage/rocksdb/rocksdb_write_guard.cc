@@ -1,6 +1,7 @@
 #include "storage/rocksdb/rocksdb_write_guard.h"
 
 #include <rocksdb/file_system.h>
+#include <rocksdb/version.h>
 
 #include <algorithm>
 #include <atomic>
@@ -18,6 +19,9 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 
 constexpr size_t kLogPreallocationBytesMax = size_t{12} << 20;
+// RocksDB 7 writes, syncs and parses an OPTIONS file for each family that it creates, which takes half of a
+// first open. Nothing reads these files, and LOG has the options too. Later versions may fail without them.
+constexpr bool kSkipsOptionsFiles = ROCKSDB_MAJOR < 8;
 
 // A file that loses what it can't write. `file` is null if it could not be created.
 class BestEffortFile final : public rocksdb::FSWritableFile {
@@ -110,6 +114,8 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
   IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                            std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* context) override {
     const std::filesystem::path path = name;
+    if (kSkipsOptionsFiles && path.filename().string().starts_with("OPTIONS-"))
+      return IOStatus::NotSupported("ringkv needs no OPTIONS file");
     // A compaction would allocate the size of its input, even if most of that is deleted data. On a nearly
     // full disk, that takes the last free space from the write-ahead log.
     rocksdb::FileOptions guarded = options;

@@ -10,7 +10,7 @@
 //
 // The guard also limits the space that a write-ahead log allocates in advance. RocksDB would take a whole
 // memtable's size for each new log, just when a flush needs the disk reserve. Table files allocate nothing in
-// advance.
+// advance. With RocksDB 7, no OPTIONS file is written.
 #pragma once
 
 #include <rocksdb/env.h>

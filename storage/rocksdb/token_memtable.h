@@ -1,5 +1,6 @@
 // A memtable for keys that begin with a token. Tokens are uniform, so an index by their first bits leads to a
-// short list, and an insert needs a few comparisons instead of some twenty.
+// short list, and an insert needs a few comparisons instead of some twenty. Other keys are
+// ordered correctly too.
 #pragma once
 
 #include <rocksdb/memtablerep.h>

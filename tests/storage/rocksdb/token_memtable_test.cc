@@ -104,6 +104,17 @@ TEST_F(TokenMemtableTest, MatchesTheSkipListOnKeysThatAreShorterThanAToken) {
   });
 }
 
+// The family `digests` has keys of one letter, and of a letter and a number. Journal entries count down.
+TEST_F(TokenMemtableTest, MatchesTheSkipListOnTheKeysOfDigests) {
+  uint64_t batch = 100;
+  compare([&] {
+    const std::string number = storage_key(~(++batch - random_() % 100), "", "k");
+    const std::array<std::string, 4> keys = {"j" + number.substr(0, 8), "p" + number.substr(4, 4),
+                                             "t" + number, "j"};
+    return keys.at(random_() % keys.size());
+  });
+}
+
 // With the 8 bytes that RocksDB appends, these sizes take one, two and three bytes as a varint.
 TEST_F(TokenMemtableTest, MatchesTheSkipListOnLongKeys) {
   compare([this] {
