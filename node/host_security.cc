@@ -21,7 +21,7 @@ constexpr Duration kWriteLocalFileAgainAfter = std::chrono::seconds(5);
 std::filesystem::path absolute_path(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path absolute = std::filesystem::absolute(path, error);
-  return error ? path : absolute;
+  return error || path.empty() ? path : absolute;
 }
 
 std::string host_of(const Address& address) {
@@ -33,7 +33,7 @@ AuditFile::Settings audit_settings_of(const Options& options) {
   AuditFile::Settings settings{.on_line = options.audit};
   if (!options.audit_file.empty()) {
     settings.path = absolute_path(options.audit_file);
-  } else if (!options.audit) {
+  } else if (!options.audit && !options.data_directory.empty()) {
     settings.path = absolute_path(options.data_directory) / "audit.log";
   }
   return settings;
@@ -71,6 +71,7 @@ HostSecurity::HostSecurity(const Options& options, AsioRuntime& runtime, Log& lo
       audit_file_(audit_settings_of(options), log) {}
 
 Status HostSecurity::open(const Options& options, const Identity& identity) {
+  if (directory_.empty()) return {};
   const bool is_remembered = identity.cluster && has_node_key(directory_);
   if (!asks_for_tls(options) && !is_remembered) {
     // A founder removes a key from a failed start at once, or a restart would found the cluster with TLS. A
@@ -126,6 +127,7 @@ void HostSecurity::add_to(Node::Settings& settings, const Options& options) {
 }
 
 void HostSecurity::on_listening() {
+  if (directory_.empty()) return;
   if (Status status = write_local_file(); !status.ok())
     log_.warning("node",
                  cat(status.message(), "; `kvctl --data` may not find this node until that succeeds"));

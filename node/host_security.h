@@ -52,7 +52,7 @@ class HostSecurity {
 
   AsioRuntime& runtime_;
   Log& log_;
-  const std::filesystem::path directory_;
+  const std::filesystem::path directory_;  // empty for a store in memory
   AuditFile audit_file_;
   std::unique_ptr<TlsKeyring> keyring_;  // nullptr: the node has no key
   uint64_t certificate_lifetime_s_ = 0;  // zero: the node doesn't issue its own certificate

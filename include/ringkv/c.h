@@ -190,6 +190,9 @@ ringkv_code_t ringkv_options_set_resp_strict_select(ringkv_options_t* options, i
 /* The HTTP port closes a connection that has been idle for this long. The default is 60 s. */
 ringkv_code_t ringkv_options_set_http_idle_timeout(ringkv_options_t* options, uint64_t ms);
 ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durability);
+ringkv_code_t ringkv_options_set_inline_writes(ringkv_options_t* options, int inline_writes);
+// The `directory` of ringkv_open() must then be NULL or "".
+ringkv_code_t ringkv_options_set_in_memory(ringkv_options_t* options, int in_memory);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_hint_budget_bytes(ringkv_options_t* options, uint64_t bytes);

@@ -74,6 +74,14 @@ ringkv_code_t ringkv_options_set_weight(ringkv_options_t* options, double weight
   return set(options, __func__, [&](auto& to) { to.weight = weight; });
 }
 
+ringkv_code_t ringkv_options_set_inline_writes(ringkv_options_t* options, int inline_writes) {
+  return set(options, __func__, [&](auto& to) { to.inline_writes = inline_writes != 0; });
+}
+
+ringkv_code_t ringkv_options_set_in_memory(ringkv_options_t* options, int in_memory) {
+  return set(options, __func__, [&](auto& to) { to.in_memory = in_memory != 0; });
+}
+
 ringkv_code_t ringkv_options_set_keep_labels(ringkv_options_t* options, int keep_labels) {
   return set(options, __func__, [&](auto& to) { to.keep_labels = keep_labels != 0; });
 }

@@ -77,7 +77,8 @@ ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options
   return guarded(error, [&] {
     ringkv_store_t*& opened = required(store, "store");
     ringkv::Options complete = ringkv::c_api::or_defaults(options);
-    complete.data_directory = ringkv::c_api::text_from(directory, "directory");
+    if (directory != nullptr || !complete.in_memory)
+      complete.data_directory = ringkv::c_api::text_from(directory, "directory");
     complete.is_open_cancelled = [options] { return options != nullptr && options->cancelled; };
     auto outcome = ringkv::Db::open(complete);
     if (!outcome.ok() && complete.is_open_cancelled())

@@ -26,25 +26,6 @@ constexpr uint32_t kReplicasMax = 32;
 // Which files were damaged, in words; meant as long as the store isn't whole.
 constexpr std::string_view kDamageKey = "damage";
 
-Status check_founding(const Identity& identity, const Founding& founding) {
-  if (Status status = check_name("node name", identity.name); !status.ok()) return status;
-  if (Status status = check_name("rack", founding.rack); !status.ok()) return status;
-  for (const auto& [label, name] : {std::pair("site", founding.site), std::pair("host", founding.host)}) {
-    if (Status status = name.empty() ? Status() : check_name(label, name); !status.ok()) return status;
-  }
-  if (founding.replicas < 1 || founding.replicas > kReplicasMax) {
-    return invalid_argument(cat("replicas must be 1 to ", kReplicasMax, ", not ", founding.replicas));
-  }
-  if (!std::has_single_bit(founding.partitions) || founding.partitions > kPartitionsMax) {
-    return invalid_argument(
-        cat("partitions must be a power of two from 1 to ", kPartitionsMax, ", not ", founding.partitions));
-  }
-  if (!(founding.weight > 0 && founding.weight <= 100)) {
-    return invalid_argument(cat("weight must be above 0 and at most 100, not ", founding.weight));
-  }
-  return {};
-}
-
 std::string nowhere_whole(uint32_t partitions) {
   Wholeness wholeness(partitions);
   wholeness.lose_all();
@@ -299,6 +280,25 @@ Attempt try_to_open(const EngineOpener& open_engine, const Actor& self, const Id
 }
 
 }  // namespace
+
+Status check_founding(const Identity& identity, const Founding& founding) {
+  if (Status status = check_name("node name", identity.name); !status.ok()) return status;
+  if (Status status = check_name("rack", founding.rack); !status.ok()) return status;
+  for (const auto& [label, name] : {std::pair("site", founding.site), std::pair("host", founding.host)}) {
+    if (Status status = name.empty() ? Status() : check_name(label, name); !status.ok()) return status;
+  }
+  if (founding.replicas < 1 || founding.replicas > kReplicasMax) {
+    return invalid_argument(cat("replicas must be 1 to ", kReplicasMax, ", not ", founding.replicas));
+  }
+  if (!std::has_single_bit(founding.partitions) || founding.partitions > kPartitionsMax) {
+    return invalid_argument(
+        cat("partitions must be a power of two from 1 to ", kPartitionsMax, ", not ", founding.partitions));
+  }
+  if (!(founding.weight > 0 && founding.weight <= 100)) {
+    return invalid_argument(cat("weight must be above 0 and at most 100, not ", founding.weight));
+  }
+  return {};
+}
 
 Result<RingDescription> found_ring(const Identity& identity, const Founding& founding) {
   if (Status status = check_founding(identity, founding); !status.ok()) return status;

@@ -64,6 +64,7 @@ struct OpenedStore {
 Result<OpenedStore> open_store(const EngineOpener& open_engine, const Identity& identity, Boot boot,
                                const Founding& founding, OpenMode mode = OpenMode::kPlain);
 
+Status check_founding(const Identity& identity, const Founding& founding);
 // A ring of one member.
 Result<RingDescription> found_ring(const Identity& identity, const Founding& founding);
 

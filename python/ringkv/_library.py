@@ -24,7 +24,8 @@ _OUTPUTS = (c_void_p, c_void_p)  # the result and the error
 _SETTERS: dict[str, dict[type, str]] = {
     "options": {
         c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity "
-               "set_tls set_require_tls set_audit_data set_resp_cross_key set_resp_strict_select set_keep_labels",
+               "set_tls set_require_tls set_audit_data set_resp_cross_key set_resp_strict_select set_keep_labels "
+               "set_inline_writes set_in_memory",
         c_uint32: "set_bootstrap_expect set_replicas set_partitions",
         c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
                   "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after "

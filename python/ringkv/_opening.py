@@ -25,7 +25,8 @@ def _open_peer(directory: bytes, options: Handle, name: str, wants_log: bool,
         raise
 
 
-def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
+def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
+         in_memory: bool = False,
          bootstrap: bool = False,
          join: str | Iterable[str] = (),
          name: str | None = None,
@@ -53,6 +54,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
          bootstrap_timeout: Duration | None = None,
          bootstrap_wait: Duration | None = None,
          durability: Durability | None = None,
+         inline_writes: bool = False,
          memory_bytes: int | None = None,
          disk_reserve_bytes: int | None = None,
          wait_for_disk_space: bool = False,
@@ -86,6 +88,8 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
     serves Redis clients. With `log`, its messages go to the logger "ringkv". `http_hosts` lists further host names
     that the HTTP port answers to.
 
+    With `in_memory` and no directory, the store is new and alone, and touches no file. Use that in tests.
+
     `site` names the peer's data centre, and `host` the machine that it shares with other peers (docs/sites.md).
 
     With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. Or give
@@ -111,7 +115,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
         resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host, keep_labels=keep_labels,
         advertised_resp_address=advertised_resp_address, resp_strict_select=resp_strict_select,
         queue_delay=queue_delay, slow_after=slow_after, http_idle_timeout=http_idle_timeout,
-        cluster_secret_file=cluster_secret_file)
+        cluster_secret_file=cluster_secret_file, in_memory=in_memory, inline_writes=inline_writes)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
     for address in addresses_of("http_hosts", http_hosts):
@@ -119,7 +123,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes], *,
     for address in addresses_of("tls_san", tls_san):
         lib.ringkv_options_add_tls_san(options, address)
     try:
-        return interruptible(lambda: _open_peer(path, options, name or os.fsdecode(path), log, audit))
+        return interruptible(lambda: _open_peer(path, options, name or os.fsdecode(path) or "memory", log, audit))
     finally:
         lib.ringkv_options_cancel(options)  # After Ctrl-C, the peer must not go on waiting in the background.
 

@@ -2,7 +2,9 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <optional>
@@ -82,9 +84,10 @@ class RocksdbBatch final : public Batch {
 
 class RocksdbEngine final : public Engine {
  public:
-  RocksdbEngine(std::filesystem::path path, std::shared_ptr<rocksdb::Env> env, OpenDatabase open,
+  RocksdbEngine(const RocksdbOptions& options, std::shared_ptr<rocksdb::Env> env, OpenDatabase open,
                 std::shared_ptr<rocksdb::Cache> block_cache)
-      : path_(std::move(path)),
+      : path_(options.path),
+        is_in_memory_(options.memory_env != nullptr),
         env_(std::move(env)),
         block_cache_(std::move(block_cache)),
         open_(std::move(open)),
@@ -248,13 +251,24 @@ class RocksdbEngine final : public Engine {
             " until it has been opened again, because of an earlier failure: ", failed_->message()));
   }
 
+  std::filesystem::space_info memory_space() const {
+    static const auto capacity =
+        static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES) / 2 * ::sysconf(_SC_PAGESIZE));
+    uint64_t used = 0;
+    open_.database->GetAggregatedIntProperty(rocksdb::DB::Properties::kTotalSstFilesSize, &used);
+    const uint64_t left = capacity - std::min(capacity, used);
+    return {.capacity = capacity, .free = left, .available = left};
+  }
+
   std::filesystem::space_info space() const {
+    if (is_in_memory_) return memory_space();
     std::error_code error;
     const std::filesystem::space_info info = std::filesystem::space(path_, error);
     return error ? std::filesystem::space_info{} : info;
   }
 
   const std::filesystem::path path_;
+  const bool is_in_memory_;
   const std::shared_ptr<rocksdb::Env> env_;  // must outlive the database
   const std::shared_ptr<rocksdb::Cache> block_cache_;
   const OpenDatabase open_;
@@ -293,7 +307,31 @@ Status check_presence(const RocksdbOptions& options) {
                         options.path.parent_path().string(), " from a copy, or move it away to start empty"));
 }
 
+// Nobody could read a text log in memory, and writing it would slow the open down.
+class SilentRocksdbLogger final : public rocksdb::Logger {
+ public:
+  void Logv(const char*, va_list) override {}
+  void Logv(rocksdb::InfoLogLevel, const char*, va_list) override {}
+};
+
+// Files in memory are never damaged, so nothing is checked or set aside.
+Result<OpenedEngine> open_in_memory_env(const RocksdbOptions& options) {
+  const std::shared_ptr<rocksdb::Env> env = guard_writes(*options.memory_env);
+  RocksdbTuning tuning = tune_rocksdb(*env, options);
+  tuning.database.info_log = std::make_shared<SilentRocksdbLogger>();
+  OpenDatabase open;
+  const rocksdb::Status status =
+      open_database(options, tuning, rocksdb::WALRecoveryMode::kAbsoluteConsistency, open);
+  if (!status.ok()) return rocksdb_failure("opening", options.path, status);
+  return OpenedEngine{
+      std::make_unique<RocksdbEngine>(options, env, std::move(open), tuning.block_cache), {}, {}};
+}
+
 }  // namespace
+
+std::shared_ptr<rocksdb::Env> new_rocksdb_memory_env() {
+  return std::shared_ptr<rocksdb::Env>(rocksdb::NewMemEnv(rocksdb::Env::Default()));
+}
 
 Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
   if (Status status = check_presence(options); !status.ok()) return status;
@@ -318,8 +356,7 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
     return rocksdb_failure("opening", options.path, judge_io_error(env, options.path, status));
   const Result<std::string> lost_by_log = lost_log.damage_of(*open.database);
   if (!lost_by_log.ok()) return lost_by_log.status();
-  auto engine =
-      std::make_unique<RocksdbEngine>(options.path, guarded_env, std::move(open), tuning.block_cache);
+  auto engine = std::make_unique<RocksdbEngine>(options, guarded_env, std::move(open), tuning.block_cache);
   std::string damage = logs.on_opened();
   if (!lost_by_log->empty()) damage = *lost_by_log;
   if (!damage.empty()) {
@@ -335,6 +372,7 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
 }
 
 Result<OpenedEngine> open_rocksdb(const RocksdbOptions& options, OpenMode mode) {
+  if (options.memory_env) return open_in_memory_env(options);
   return open_rocksdb_on(*rocksdb::Env::Default(), options, mode);
 }
 

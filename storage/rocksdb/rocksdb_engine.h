@@ -3,8 +3,13 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 
 #include "storage/engine/engine.h"
+
+namespace rocksdb {
+class Env;
+}  // namespace rocksdb
 
 namespace ringkv {
 
@@ -12,7 +17,11 @@ struct RocksdbOptions {
   std::filesystem::path path;            // the db/ of a data directory; made when missing
   uint64_t memory_bytes = 256ULL << 20;  // block cache and memtables together
   bool may_create = true;                // false: there must be one, else CORRUPTION
+  // If this is set, the database lives there and not on disk. Its "disk" is half of the machine's memory.
+  std::shared_ptr<rocksdb::Env> memory_env = {};
 };
+
+std::shared_ptr<rocksdb::Env> new_rocksdb_memory_env();
 
 // The part of RocksdbOptions::memory_bytes that memtables may take. Flushing them needs as much disk.
 uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes);

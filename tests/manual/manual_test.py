@@ -104,7 +104,7 @@ class Examples(unittest.TestCase):
     def test_the_cpp_examples_work_on_an_empty_directory_and_again(self):
         outputs = {"README.md": ["hello\n"],
                    "docs/embedding.md": ["hello\n", "bread\neggs\nmilk\n", "Ada expires\nGrace expires\n2 sessions\n",
-                                         "hello\n"],
+                                         "hello\n", "[  PASSED  ] 1 test.\n"],
                    "docs/hot-keys.md": ["100 likes\n"], "docs/locks.md": ["page 0\npage 1\n"]}
         self.assertEqual({str(page.relative_to(ROOT)): len(blocks) for page in PAGES
                           if (blocks := code_blocks(page, "cpp"))},
@@ -116,7 +116,8 @@ class Examples(unittest.TestCase):
                 for run in ("first", "second"):
                     with self.subTest(program=program.name, run=run):
                         answer = subprocess.run([program], cwd=folder, capture_output=True, text=True, timeout=WAIT_S)
-                        self.assertEqual((answer.returncode, answer.stdout), (0, expected), answer.stderr)
+                        shown = answer.stdout.rpartition("ms total)\n")[2]  # GoogleTest first prints its times.
+                        self.assertEqual((answer.returncode, shown), (0, expected), answer.stderr)
 
 
 class Pages(unittest.TestCase):

@@ -59,6 +59,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"durability", "buffered"},
                                                                      {"memory", "1GiB"},
                                                                      {"dev", "true"},
+                                                                     {"in-memory", "true"},
                                                                      {"disk-reserve", "12345"},
                                                                      {"hint-budget", "64KiB"},
                                                                      {"anti-entropy-interval", "0s"},

@@ -143,9 +143,11 @@ Status check_origin(const Settings& settings) {
 
 Status check_start(const Settings& settings) {
   const Options& options = settings.options;
-  if (options.data_directory.empty())
+  if (options.data_directory.empty() && !options.in_memory)
     return invalid_argument(
         "--data DIR is required; or use --dev for a single test node, with its data in ./ringkv-data");
+  if (options.in_memory && !settings.dev)
+    return invalid_argument("--in-memory needs --dev, because the node loses all its data when it stops");
   if (Status origin = check_origin(settings); !origin.ok()) return origin;
   for (const DoorSettings& door : doors_of(options)) {
     if (Status status = check_door(door, settings.insecure_network || has_tls(options)); !status.ok())

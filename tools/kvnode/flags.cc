@@ -29,8 +29,8 @@ void add_setting(CLI::App& app, const Setting& setting, GivenSettings& given) {
 std::vector<HelpGroup> setting_groups() {
   return {
       {"Basics",
-       {"--dev", "--data", "--name", "--rack", "--site", "--host", "--weight", "--keep-labels", "--config",
-        "--print-config"}},
+       {"--dev", "--in-memory", "--data", "--name", "--rack", "--site", "--host", "--weight", "--keep-labels",
+        "--config", "--print-config"}},
       {"Network",
        {"--peer", "--client", "--http", "--http-host", "--resp", "--resp-cross-key", "--resp-strict-select",
         "--advertise-peer", "--advertise-client", "--advertise-resp", "--insecure-network"}},

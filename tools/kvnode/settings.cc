@@ -277,6 +277,11 @@ const std::vector<Setting>& all_settings() {
           "The node keeps one copy of each key in ./ringkv-data and has no peer port. Unless "
           "--client is given, it also serves Redis clients on 127.0.0.1:7402 and HTTP on 127.0.0.1:7403.",
           [](Settings& settings) -> bool& { return settings.dev; }),
+      switch_setting(
+          "in-memory",
+          "With --dev, keep the data in memory and write no file\n"
+          "The data is lost when the node stops. The node can't join a cluster or be joined, and has no TLS.",
+          [](Settings& settings) -> bool& { return settings.options.in_memory; }),
       bytes_setting({"disk-reserve", "BYTES",
                      "Refuse puts below this much free disk space (default: 0, automatic)\n"
                      "0 means 5 % of the disk, but at least 128MiB or an eighth of the disk, and at least "
@@ -448,6 +453,7 @@ Result<Settings> settings_of(const GivenSettings& given) {
     const Status status = set_from(*find_setting(name), value, settings);
     if (!status.ok()) return status;
   }
+  if (settings.options.in_memory && !given.contains("data")) settings.options.data_directory.clear();
   return settings;
 }
 
