@@ -9,6 +9,13 @@ add_executable(rounds_bench EXCLUDE_FROM_ALL rounds_bench.cc)
 target_include_directories(rounds_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(rounds_bench PRIVATE ringkv GTest::gtest)
 
+find_package(SQLite3 QUIET)
+if(SQLite3_FOUND)
+  add_executable(embedded_bench EXCLUDE_FROM_ALL embedded_bench.cc)
+  target_include_directories(embedded_bench PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(embedded_bench PRIVATE ringkv SQLite::SQLite3)
+endif()
+
 if(RINGKV_BUILD_TOOLS)
   # kvbench --compare runs it, so it lies beside kvbench.
   add_executable(bare_limit bare/bare_limit.cc bare/bare_node.cc bare/bare_store.cc bare/rocksdb_alone.cc)

@@ -6,7 +6,7 @@
 #   cpu       the nodes' CPU time for a put at a low rate, against that at full load
 #   latency   latency against offered load, which is also drawn in build/latency.svg
 #   ports     the HTTP port, the Redis port and TLS, against the plain native protocol
-#   embedded  blocking calls inside a process, against RocksDB
+#   embedded  a store inside a process, beside RocksDB and SQLite: the table of docs/embedding.md
 #   larger    data larger than a node's memory, against data that fits
 #   frozen    the p99 while one node of five is often frozen, against the usual
 # The two sides of a ratio take turns, and the round with the median ratio is shown.
@@ -35,7 +35,7 @@ seconds=${RINGKV_DEMO_SECONDS:-2} rounds=${RINGKV_DEMO_ROUNDS:-3}
 [[ $rounds =~ ^[1-9][0-9]?$ ]] || refuse "RINGKV_DEMO_ROUNDS '$rounds' isn't a number from 1 to 99"
 if [ -z "${RINGKV_BIN:-}" ]; then
   tools/install-packages benchmarks
-  tools/build --preset dist kvnode kvctl kvbench bare_limit micro_bench
+  tools/build --preset dist kvnode kvctl kvbench bare_limit embedded_bench
 fi
 bin=${RINGKV_BIN:-$PWD/build/dist-tree/bin}
 export RINGKV_BIN=$bin # for tools/cluster
@@ -177,17 +177,53 @@ step_ports() {
   compare "$rounds" native_rate tls_rate put && show "a second" "puts with TLS and tokens, to plain ones"
 }
 
-# nanoseconds_of BENCHMARK: prints the time of one call on one thread.
-nanoseconds_of() {
-  TMPDIR=$scratch "$bin/micro_bench" --benchmark_filter="^$1/real_time(/threads:1)?\$" --benchmark_format=json \
-    --benchmark_min_time="$(scaled 0.2)" | awk '/"real_time":/ { printf "%.0f\n", $2 }' | grep .
+# measure_embedded MODE STORE: adds the figures of one fresh process to the store's file.
+measure_embedded() { "$bin/embedded_bench" "$1" "$2" "$(mktemp -d -p "$scratch")" >>"$scratch/embedded-$2"; }
+
+# embedded STORE FIGURE: prints the median of the rounds.
+embedded() {
+  sed -n "s/^$2 //p" "$scratch/embedded-$1" | sort -n | awk '{ all[NR] = $1 } END { print all[int((NR + 1) / 2)] }'
 }
-rocksdb_time() { nanoseconds_of "embedded_$1_of_rocksdb"; }
-embedded_time() { nanoseconds_of "embedded_$1_that_waits"; }
+
+# embedded_row FIGURE FORMAT TITLE: prints that figure of all stores.
+embedded_row() {
+  local store
+  printf '| %s |' "$3"
+  for store in "${stores[@]}"; do embedded "$store" "$1" | awk -v format=" $2 |" '{ printf format, $1 }'; done
+  echo
+}
+
+# embedded_target STORE FIGURE BOUND TEXT
+embedded_target() {
+  ratio=$(echo "$(embedded "$1" "$2") $(embedded RocksDB "$2")" | awk '{ printf "%.2f", $1 / $2 }')
+  target "$4, to RocksDB's: $ratio, and at most $3 is wanted" ratio_is '<=' "$3"
+}
 
 step_embedded() {
-  compare "$rounds" rocksdb_time embedded_time get && show ns "time of an embedded blocking get, to RocksDB's"
-  compare "$rounds" rocksdb_time embedded_time put && at_most 3 ns "time of an embedded blocking put, to RocksDB's"
+  local store round pid idle=() stores=(ringkv inline_writes in_memory RocksDB SQLite)
+  [ -x "$bin/embedded_bench" ] || refuse "$bin has no embedded_bench; run tools/install-packages benchmarks, and build that target"
+  for ((round = 0; round < rounds; ++round)); do
+    for store in "${stores[@]}"; do measure_embedded times "$store"; done
+  done
+  for store in "${stores[@]}"; do
+    measure_embedded idle "$store" &
+    idle+=($!)
+  done
+  for pid in "${idle[@]}"; do wait "$pid"; done
+  echo "| | ringkv | with \`inline_writes\` | \`in_memory\` | RocksDB | SQLite |"
+  echo "|---|---|---|---|---|---|"
+  embedded_row open '%.1f ms' "Opening a new store"
+  embedded_row another '%.1f ms' "Opening and closing another"
+  embedded_row put '%.1f µs' "Buffered put"
+  embedded_row get '%.1f µs' "Get"
+  embedded_row threads %.0f "Threads of the idle process"
+  embedded_row memory '%.0f MB' "Its resident memory"
+  embedded_row added '%.0f MB' "The store's part of that"
+  embedded_row wakeups %.1f "Its wake-ups a second"
+  embedded_target ringkv put 4.5 "time of an embedded put"
+  embedded_target inline_writes put 3 "time of a put with inline_writes"
+  embedded_target ringkv open 3 "time to open a new store"
+  embedded_target ringkv memory 1.5 "memory of the idle process"
 }
 
 # Appends the rates of a node and of plain RocksDB with this many keys to a file for each side and workload.
