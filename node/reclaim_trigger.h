@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "storage/compaction.h"
+#include "storage/engine/rewrite_room.h"
 
 namespace ringkv {
 

@@ -1,6 +1,5 @@
 #include "storage/compaction.h"
 
-#include <algorithm>
 #include <map>
 #include <string>
 
@@ -9,12 +8,6 @@ namespace ringkv {
 uint64_t stored_bytes(const Engine& engine) {
   std::map<std::string, uint64_t> figures = engine.statistics();
   return figures["table_bytes"] + figures["memtable_bytes"];
-}
-
-uint64_t rewrite_room_bytes(uint64_t disk_bytes) {
-  constexpr uint64_t kLeast = uint64_t{64} << 20;
-  constexpr uint64_t kMost = uint64_t{512} << 20;
-  return disk_bytes == 0 ? kMost : std::clamp(disk_bytes / 40, kLeast, kMost);
 }
 
 Result<CompactReport> compact_store(Engine& engine) {

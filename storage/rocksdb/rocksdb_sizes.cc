@@ -7,7 +7,7 @@
 #include <bit>
 #include <system_error>
 
-#include "storage/compaction.h"
+#include "storage/engine/rewrite_room.h"
 
 namespace ringkv {
 
