@@ -273,14 +273,21 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   }
 
   // Returns false, and moves nothing, if the call must be posted.
-  bool write_inline(ClientRequest& request, CallBacklog::Done& done) {
+  bool write_inline(ClientRequest& request, CallBacklog::Done& done) noexcept {
+    // A write uses thread-local buffers, which are gone when a static object's destructor makes a call.
+    thread_local bool thread_is_ending = false;
+    struct EndMark {
+      ~EndMark() { thread_is_ending = true; }
+    };
     const auto* put = std::get_if<ClientPut>(&request.body);
-    if (put == nullptr || put->first_tried) return false;
+    if (put == nullptr || put->first_tried || thread_is_ending) return false;
     const auto write = [&] { session_->submit(std::move(request), std::move(done)); };
     LogOffCallers::is_caller = true;
     const bool is_taken = runtime_.write_on_this_thread(std::cref(write));
     LogOffCallers::is_caller = false;
-    return is_taken;
+    if (!is_taken) return false;
+    thread_local const EndMark mark;  // It is made after those buffers, so it is destroyed before them.
+    return true;
   }
 
   // Whether the caller blocks for a request that waits neither for a sync nor for another node.

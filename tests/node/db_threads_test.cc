@@ -135,6 +135,21 @@ TEST_F(InlineWrites, TheCallerWritesToTheDiskOnlyWithTheOption) {
   }
 }
 
+TEST_F(InlineWrites, WorkFromADestructorAtTheEndOfAThread) {
+  const std::unique_ptr<Db> db = open(true);
+  const auto write = [](Db* to) {
+    for (int i = 0; i < 100; ++i) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+      EXPECT_TRUE(to->increment("n", 1).ok());
+    }
+  };
+  std::thread([&] {
+    thread_local const std::unique_ptr<Db, decltype(write)> writes_last(db.get(), write);
+    write(db.get());
+  }).join();
+  EXPECT_EQ(*db->increment("n", 1), 201);
+}
+
 TEST_F(InlineWrites, ACloseAmongWritersKeepsExactlyTheAcknowledgedWrites) {
   std::atomic<int64_t> acknowledged = 0;
   for (size_t count = 1; count <= 3; ++count) {
