@@ -42,6 +42,7 @@ nav:
       - docs/asyncio.md
       - docs/typescript.md
       - docs/go.md
+      - docs/clients.md
       - docs/embedding.md
       - docs/c-api.md
   - Operations:

@@ -63,10 +63,12 @@ TEST_F(RespPort, RunsCommandsOfDifferentKeysAtOnceAndRepliesInOrder) {
 }
 
 TEST_F(RespPort, AnswersWithAnErrorAndNotWithNilWhereAKeyCannotBeRead) {
-  RespCaller caller(ring_, 1);
-  ASSERT_EQ(caller.call({"SET k v"}), Lines{"+OK"});
+  RespCaller writer(ring_, 1, "writer");
+  ASSERT_EQ(writer.call({"SET k v"}), Lines{"+OK"});
   ring_.cut_off(1);
   ring_.settle();
+  ring_.pass(std::chrono::seconds(10));  // The node closes its connections once.
+  RespCaller caller(ring_, 1);
 
   for (const char* command : {"GET k", "MGET k other", "EXISTS k", "SET k other"})
     EXPECT_EQ(caller.call({command}).at(0).substr(0, 13), "-UNAVAILABLE ") << command;

@@ -44,6 +44,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"client", "127.0.0.1:0"},
                                                                      {"http", "127.0.0.1"},
                                                                      {"http-host", "a.example, b"},
+                                                                     {"http-idle-timeout", "11m"},
                                                                      {"advertise-peer", "h:2"},
                                                                      {"advertise-client", "[::1]:3"},
                                                                      {"bootstrap", "true"},

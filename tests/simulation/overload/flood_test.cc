@@ -48,6 +48,7 @@ class FloodedRing : public DistantRing {
   Party& party(const std::string& address) {
     Party& added = parties_.emplace_back(Party{this_process()});
     added.caller.from = address;
+    added.caller.door = kHttpListener.id;
     return added;
   }
 
