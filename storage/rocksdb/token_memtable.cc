@@ -124,9 +124,10 @@ class TokenMemtableFactory final : public rocksdb::MemTableRepFactory {
 }  // namespace
 
 // One list for each 2 KiB, so that the index takes at most 3 % of the memtable.
+// The smallest index fits into the first 2 KiB of an arena, so an empty memtable takes no block of 1 MiB.
 std::shared_ptr<rocksdb::MemTableRepFactory> token_memtable_factory(uint64_t memtable_bytes) {
   const int index_bits = static_cast<int>(std::bit_width(memtable_bytes / 2048)) - 1;
-  return std::make_shared<TokenMemtableFactory>(std::clamp(index_bits, 6, 16));
+  return std::make_shared<TokenMemtableFactory>(std::clamp(index_bits, 2, 16));
 }
 
 }  // namespace ringkv
