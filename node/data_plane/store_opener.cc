@@ -183,6 +183,15 @@ std::vector<PastBoot> latest_boots(const RecoveredStore& recovered) {
   return latest;
 }
 
+// Returns true if the last boot ended before it had stored where the log of the boot before it ends.
+bool has_two_unclosed_boots(const RecoveredStore& recovered, std::string_view sync_progress) {
+  const std::vector<PastBoot> latest = latest_boots(recovered);
+  SyncProgress progress(recovered.actor.node);
+  if (latest.size() < 2 || !progress.load(sync_progress).ok()) return false;
+  const std::vector<SyncedBatch> closed = progress.known_of(recovered.actor.node);
+  return closed.empty() || (closed.back().boot != latest[0].boot && closed.back().boot != latest[1].boot);
+}
+
 // What comes once engine and ring are there; its CORRUPTION may be a damaged file's.
 Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Actor& self) {
   Engine& engine = *opened.engine;
@@ -228,8 +237,12 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
   if (!sync_progress.ok()) return sync_progress.status();
-  const BatchNumber last_batch =
-      opened.lost.empty() && lost_log->empty() ? recovered->leaves.end.number : ~BatchNumber{0};
+  // A recovery from damage forgets the batch numbers. That may also have been the last boot, if it crashed
+  // early.
+  const bool has_lost_numbers =
+      !opened.lost.empty() || !lost_log->empty() ||
+      (!damage->empty() && wholeness->incomplete() > 0 && has_two_unclosed_boots(*recovered, *sync_progress));
+  const BatchNumber last_batch = has_lost_numbers ? ~BatchNumber{0} : recovered->leaves.end.number;
   // The recovery from a damaged file forgets the counters.
   std::vector<PastBoot> past_boots = opened.lost.empty() ? latest_boots(*recovered) : std::vector<PastBoot>();
   if (wholeness->incomplete() == 0) damage->clear();
