@@ -134,7 +134,7 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
         "tree, run `restic repair snapshots --forget` (restic 0.16 or later). Then repeat the backup. "
         "You can also upload to a new repository.");
   }
-  backup.warnings.push_back(
+  backup.warnings.emplace_back(
       "the repository had lost data, and kvctl has repaired it; check the storage and its expiry rules");
   return snapshot;
 }
