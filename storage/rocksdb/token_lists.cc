@@ -39,8 +39,9 @@ TokenLists::TokenLists(const rocksdb::MemTableRep::KeyComparator& compare, Alloc
       shift_(64 - index_bits) {
   heads_ = reinterpret_cast<Link*>(aligned(lists_ * kHeight * sizeof(Link), kHeight * sizeof(Link)));
   std::uninitialized_value_construct_n(heads_, lists_ * kHeight);
-  used_ = reinterpret_cast<std::atomic<uint64_t>*>(aligned(lists_ / 8, sizeof(uint64_t)));
-  std::uninitialized_value_construct_n(used_, lists_ / kListsAWord);
+  const size_t words = (lists_ + kListsAWord - 1) / kListsAWord;
+  used_ = reinterpret_cast<std::atomic<uint64_t>*>(aligned(words * sizeof(uint64_t), sizeof(uint64_t)));
+  std::uninitialized_value_construct_n(used_, words);
 }
 
 // An entry begins with the size of its key as a varint, and RocksDB has frozen that format. We can't call

@@ -33,7 +33,7 @@ class TokenLists {
   // What a backward walk remembers between its steps: for each level, a place at or before its node.
   using Trail = std::array<const void*, kHeight>;
 
-  // There are 2^`index_bits` lists, and `index_bits` is 6 to 16.
+  // There are 2^`index_bits` lists, and `index_bits` is 2 to 16.
   TokenLists(const rocksdb::MemTableRep::KeyComparator& compare, Allocate allocate, int index_bits);
 
   static rocksdb::Slice key_of(const char* entry);

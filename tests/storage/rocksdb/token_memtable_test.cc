@@ -19,7 +19,8 @@
 namespace ringkv {
 namespace {
 
-class TokenMemtableTest : public testing::Test {
+// The parameter is the memtable's size, which decides the number of lists.
+class TokenMemtableTest : public testing::TestWithParam<uint64_t> {
  protected:
   using DrawKey = std::function<std::string()>;
 
@@ -28,7 +29,7 @@ class TokenMemtableTest : public testing::Test {
       rocksdb::Options options;
       options.create_if_missing = true;
       options.allow_concurrent_memtable_write = false;
-      if (i == 0) options.memtable_factory = token_memtable_factory(size_t{1} << 20);
+      if (i == 0) options.memtable_factory = token_memtable_factory(GetParam());
       const rocksdb::Status opened = rocksdb::DB::Open(
           options, (directory_.path() / std::to_string(i)).string(), OpenedInto(stores_.at(i)).argument());
       EXPECT_TRUE(opened.ok()) << opened.ToString();
@@ -86,17 +87,17 @@ class TokenMemtableTest : public testing::Test {
   std::mt19937_64 random_{7};
 };
 
-TEST_F(TokenMemtableTest, MatchesTheSkipListOnUniformTokens) {
+TEST_P(TokenMemtableTest, MatchesTheSkipListOnUniformTokens) {
   compare([this] { return storage_key(random_() % 3000 * 0x9E37'79B9'7F4A'7C15, "", "k"); });
 }
 
-TEST_F(TokenMemtableTest, MatchesTheSkipListWhenAllKeysShareAListAndOneIsHot) {
+TEST_P(TokenMemtableTest, MatchesTheSkipListWhenAllKeysShareAListAndOneIsHot) {
   compare([this] {
     return storage_key(random_() % 2 == 0 ? 20 : random_() % 40, "", std::to_string(random_() % 2));
   });
 }
 
-TEST_F(TokenMemtableTest, MatchesTheSkipListOnKeysThatAreShorterThanAToken) {
+TEST_P(TokenMemtableTest, MatchesTheSkipListOnKeysThatAreShorterThanAToken) {
   compare([this] {
     std::string key(random_() % 10, '\0');
     for (char& byte : key) byte = "\x00\x01\xff"[random_() % 3];
@@ -105,7 +106,7 @@ TEST_F(TokenMemtableTest, MatchesTheSkipListOnKeysThatAreShorterThanAToken) {
 }
 
 // The family `digests` has keys of one letter, and of a letter and a number. Journal entries count down.
-TEST_F(TokenMemtableTest, MatchesTheSkipListOnTheKeysOfDigests) {
+TEST_P(TokenMemtableTest, MatchesTheSkipListOnTheKeysOfDigests) {
   uint64_t batch = 100;
   compare([&] {
     const std::string number = storage_key(~(++batch - random_() % 100), "", "k");
@@ -116,7 +117,7 @@ TEST_F(TokenMemtableTest, MatchesTheSkipListOnTheKeysOfDigests) {
 }
 
 // With the 8 bytes that RocksDB appends, these sizes take one, two and three bytes as a varint.
-TEST_F(TokenMemtableTest, MatchesTheSkipListOnLongKeys) {
+TEST_P(TokenMemtableTest, MatchesTheSkipListOnLongKeys) {
   compare([this] {
     constexpr std::array<size_t, 5> kSizes = {119, 120, 1000, 16'375, 16'376};
     const size_t size = kSizes.at(random_() % (random_() % 20 == 0 ? 5 : 3));
@@ -127,7 +128,7 @@ TEST_F(TokenMemtableTest, MatchesTheSkipListOnLongKeys) {
 }
 
 // Groups are in the first, the last and some middle lists, with empty ones between them.
-TEST_F(TokenMemtableTest, WalksLargeGroupsBackwardsWhileTheyGrow) {
+TEST_P(TokenMemtableTest, WalksLargeGroupsBackwardsWhileTheyGrow) {
   const auto put_one = [this] {
     const std::string key =
         storage_key(random_() % 4 * 0x5555'5555'5555'5555, "", std::to_string(random_() % 20'000));
@@ -146,7 +147,7 @@ TEST_F(TokenMemtableTest, WalksLargeGroupsBackwardsWhileTheyGrow) {
   EXPECT_GT(steps, 7000U);
 }
 
-TEST_F(TokenMemtableTest, AReaderSeesEveryEarlierWriteWhileAnotherThreadInserts) {
+TEST_P(TokenMemtableTest, AReaderSeesEveryEarlierWriteWhileAnotherThreadInserts) {
   constexpr uint64_t kWrites = 20'000;
   const auto key_of = [](uint64_t number) { return storage_key(number * 0x9E37'79B9'7F4A'7C15, "", "k"); };
   std::atomic<uint64_t> written = 0;
@@ -161,6 +162,8 @@ TEST_F(TokenMemtableTest, AReaderSeesEveryEarlierWriteWhileAnotherThreadInserts)
   }
   writer.join();
 }
+
+INSTANTIATE_TEST_SUITE_P(Sizes, TokenMemtableTest, testing::Values(0, 1 << 20));
 
 }  // namespace
 }  // namespace ringkv
