@@ -61,7 +61,8 @@ class Release(unittest.TestCase):
     def test_files_of_one_version_add_up_and_another_version_replaces_them(self):
         self.release("--no-install", "--no-profile", "debs")
         self.assertEqual(self.calls, ["version", "package --no-install --no-profile"])
-        self.release("wheel")
+        self.release("--no-profile", "wheel")
+        self.assertNotIn("profiled_build.sh", self.calls)
         self.assertIn("build-wheel --install-tools", self.calls)
         self.assertEqual(self.calls[-2:], ["build --preset dist ringkv_shared",
                                            "build-wheel build/dist-tree/lib/libringkv.so.0 build/releasing/files"])
@@ -69,6 +70,21 @@ class Release(unittest.TestCase):
 
         self.release("wheel", VERSION="1.2.4")
         self.assertEqual(self.checked_files(), ["ringkv.whl"])
+
+    def test_the_wheel_has_the_profiled_library(self) -> None:
+        packing = "build-wheel build/profiled/lib/libringkv.so.0 build/releasing/files"
+        self.release("--no-install", "wheel")
+        self.assertEqual(self.calls, ["version", "build --preset dist kvctl kvbench", "profiled_build.sh", packing])
+        self.release("--no-install", "wheel", "debs")
+        self.assertEqual(self.calls, ["version", "package --no-install", packing])
+
+    @unittest.skipUnless(shutil.which("make"), "needs make")
+    def test_the_debian_package_has_the_profiled_library(self) -> None:
+        for profiled, tree in (("/src/build/profiled", "/src/build/profiled"), ("", "/src/build/dist-tree")):
+            commands = subprocess.check_output(
+                ["make", "--dry-run", "--file", "packaging/debian/rules", "override_dh_auto_install"], cwd=self.root,
+                env=os.environ | {"CHECKOUT": "/src", "PROFILED_TREE": profiled}, text=True)
+            self.assertIn(f'DESTDIR=debian/libringkv0 cmake --install "{tree}" ', commands)
 
     def test_the_npm_package_needs_no_other_build(self):
         self.release("npm")
