@@ -34,7 +34,8 @@ constexpr uint64_t kExpiresSoonMs = 45'000;
 constexpr size_t kStagedBytesAtRest = size_t{64} << 10;
 constexpr Duration kPullEndsWithin = seconds(1);
 constexpr const char* kKeysReceived = "rounds.keys_received";
-constexpr const char* kFiguresOfRest[] = {"rounds.differences", kKeysReceived, "get.read_repairs"};
+constexpr const char* kReadRepairs = "get.read_repairs";
+constexpr const char* kFiguresOfRest[] = {"rounds.differences", kKeysReceived, kReadRepairs};
 // Of a node at rest: each client, both channels of each other node both ways, and what is just replaced.
 constexpr size_t kConnectionsPerPeer = 6;
 
@@ -70,10 +71,12 @@ void Peace::demand() {
       static_cast<int64_t>(kTwoRounds * static_cast<double>(ring_.round_interval().count())));
   const Duration rest = has_mirrors ? std::max(two_rounds, kMirrorsCatchUp) : two_rounds;
   // A pull may have found its differences just before the copies became equal, and still receive those keys.
+  // Likewise, converge() doesn't wait for the get of a view, which may have read a record before its erasure.
   const Duration for_last_pulls = std::min(kPullEndsWithin, rest / 2);
   ring_.pass(for_last_pulls);
   for (const auto& [name, figure] : convergence_figures()) {
-    if (name.starts_with(kKeysReceived)) converged[name] = figure;
+    if (name.starts_with(kKeysReceived) || (has_mirrors && name.starts_with(kReadRepairs)))
+      converged[name] = figure;
   }
   ring_.pass(rest - for_last_pulls);
   if (has_mirrors) {
