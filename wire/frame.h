@@ -87,8 +87,6 @@ enum class FrameType : uint8_t {
   kRegisterVote = 90,
   kRegisterRead = 91,
   kRegisterReadReply = 92,
-  kPinRequest = 93,
-  kPinReply = 94,
 };
 
 struct Frame {

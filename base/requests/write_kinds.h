@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -12,8 +11,6 @@
 #include "ringkv/status.h"
 
 namespace ringkv {
-
-struct AtomicTurn;
 
 enum class ReadFirst : uint8_t {
   kIfAsked,   // It reads the versions only if the client asks for that and gives no context.
@@ -65,7 +62,6 @@ struct EncodedAtomic {
   static constexpr WriteTraits kTraits{"atomic", kAtomicWritesFeature, ReadFirst::kValue,
                                        StampedBy::kFirstOwner, false};
   std::string bytes;
-  std::shared_ptr<AtomicTurn> turn = {};  // only within a node
 };
 
 using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport, EncodedAtomic>;

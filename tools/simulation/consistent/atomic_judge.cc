@@ -1,6 +1,7 @@
 #include "tools/simulation/consistent/atomic_judge.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.h"
 #include "replication/atomic/intent.h"
@@ -26,19 +27,16 @@ std::vector<AtomicJudge::Dependency> AtomicJudge::dependencies_of(const AtomicSh
   return dependencies;
 }
 
-Step AtomicJudge::judged_until(const AtomicShop& shop, const Ring& ring) const {
+std::optional<Violation> AtomicJudge::check(const AtomicShop& shop, const Ring& ring) {
   Step until = kNever;
   for (const Dependency& one : dependencies_of(shop)) {
     if (const auto lapse =
             lapses_.first_after(ring.partition(group_in_run(one.bucket, one.key)), one.first_used))
       until = std::min(until, std::max(lapse->from, one.needed_from));
   }
-  return until;
-}
-
-std::vector<AtomicCall> AtomicJudge::history_of(const AtomicShop& shop) const {
   std::vector<AtomicCall> calls;
   for (const AtomicShop::Call& call : shop.calls()) {
+    count(call, until);
     if (!std::holds_alternative<ClientScan>(call.request.body)) {
       calls.push_back(with_expiry(call));
       continue;
@@ -46,13 +44,7 @@ std::vector<AtomicCall> AtomicJudge::history_of(const AtomicShop& shop) const {
     // A range is no snapshot, so it may read each key at another moment.
     for (const KeyAccess& access : call.facts.accesses) calls.emplace_back(call.facts).accesses = {access};
   }
-  return calls;
-}
-
-std::optional<Violation> AtomicJudge::check(const AtomicShop& shop, const Ring& ring) {
-  const Step until = judged_until(shop, ring);
-  for (const AtomicShop::Call& call : shop.calls()) count(call, until);
-  const std::optional<std::string> wrong = check_serializable(history_of(shop), until);
+  const std::optional<std::string> wrong = check_serializable(std::move(calls), until);
   if (!wrong) return std::nullopt;
   return Violation{"I16", cat(shop.name(), ": ", *wrong)};
 }

@@ -118,13 +118,13 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
   return std::move(ended.end);
 }
 
-Result<ScriptMistake> RespPrograms::compile_error(std::string_view source) {
-  if (!has_lua()) return ScriptMistake();
+std::string RespPrograms::compile_error(std::string_view source) {
+  if (!has_lua()) return {};
   const ProgramTimer timer(clock_);
-  if (!may_compile(source)) return scripts_are_over_budget();
+  if (!may_compile(source)) return resp_error(scripts_are_over_budget());
   std::string error = lua_compile_error(source, clock_);
   budget_.charge(timer.cost(), 0);
-  return error.empty() ? ScriptMistake() : ScriptMistake(std::move(error));
+  return error;
 }
 
 bool RespPrograms::may_compile(std::string_view source) {

@@ -79,9 +79,6 @@ spec:
                 # The volume's own directory belongs to root, and has lost+found.
                 - /var/backups/ringkv
                 - --keep={{ .Values.backup.keep }}
-              {{- with .Values.backup.moment }}
-                - --moment={{ . }}
-              {{- end }}
               {{- if $repository }}
                 - {{ print "--upload=" $repository | quote }}
               envFrom:
