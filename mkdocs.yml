@@ -73,6 +73,7 @@ nav:
       - docs/internals/typed-values.md
       - docs/internals/registers.md
       - docs/internals/atomic.md
+      - docs/internals/cuts.md
       - docs/internals/watches.md
       - docs/internals/anti-entropy.md
       - docs/internals/ring-changes.md

@@ -460,6 +460,16 @@ RINGKV_PLANT(kNoPriority, "no-priority", "an older attempt waits as long as a yo
              "simulation:AtomicAttempts.EndADeadlockAtOnce")
 RINGKV_PLANT(kSettleNeedsSpace, "settle-needs-space", "a full disk refuses to decide or settle an attempt",
              "simulation:AtomicLimits.FullDisksStillDecideAndSettle")
+RINGKV_PLANT(kRefuseBeforeLocks, "refuse-before-locks", "an entry's failure counts although earlier entries were not locked yet",
+             "simulation:AtomicAttempts.FailAtAnEntryOnlyWhileTheEarlierOnesHold")
+RINGKV_PLANT(kRefuseAfterAbort, "refuse-after-abort", "an entry's failure counts although the attempt has lost its locks",
+             "simulation:AtomicAttempts.NameTheFirstFalseConditionAlsoAfterAnAbort")
+RINGKV_PLANT(kWaitForDeadBoot, "wait-for-dead-boot", "the intents of a dead coordinator get the long patience",
+             "simulation:AtomicAttempts.OfAnEndedBootAreSettledAtOnce")
+RINGKV_PLANT(kOwnSlots, "own-slots", "a coordinator prefers the slots that it owns",
+             "simulation:AtomicSlots.OutliveTheirCoordinatorAndOneMoreNode")
+RINGKV_PLANT(kHideStuckIntent, "hide-stuck-intent", "an intent that can't be settled is not reported",
+             "simulation:AtomicSlots.WithoutAMajorityFailTheHealthCheck")
 
 // Mirrors
 RINGKV_PLANT(kMirrorTrustsListing, "mirror-trusts-listing", "a comparison applies what it lists, without a get",
@@ -478,3 +488,53 @@ RINGKV_PLANT(kMirrorIgnoresExpiry, "mirror-ignores-expiry", "a view sets no alar
 // Idle loops
 RINGKV_PLANT(kRestWhileBusy, "rest-while-busy", "a node leaves out ticks while it has work under way",
              "simulation:RestingNodes.AnswerWithinOneTickOfADeadline")
+
+// Backups of one moment
+RINGKV_PLANT(kNoHold, "no-hold", "a member pins its store and goes on committing",
+             "simulation:MomentHolds.DelayAWriteUntilTheMoment")
+RINGKV_PLANT(kPinMidBatch, "pin-mid-batch", "a member pins its store while a batch is being written",
+             "simulation:MomentHolds.PinTheBatchUnderWay")
+RINGKV_PLANT(kCountLatePin, "count-late-pin", "a pin counts although the keeper hadn't heard of it at the moment",
+             "simulation:MomentHolds.DoNotCountAPinAfterTheMoment")
+RINGKV_PLANT(kPinTwice, "pin-twice", "a release doesn't name the pin, so a repeated hold can replace it",
+             "simulation:MomentHolds.DoNotCountThePinOfARepeatedHold")
+RINGKV_PLANT(kCountLapsedHold, "count-lapsed-hold", "a member keeps its pin after its hold has timed out",
+             "simulation:MomentHolds.DoNotCountOnceTheyHaveLapsed")
+RINGKV_PLANT(kEndlessHold, "endless-hold", "a hold has no time limit",
+             "simulation:MomentHolds.EndWithoutTheirKeeper")
+RINGKV_PLANT(kNoLease, "no-lease", "a pin stays until somebody drops it",
+             "simulation:MomentPins.LastAsLongAsTheirLease")
+RINGKV_PLANT(kMixedEpochs, "mixed-epochs", "the pins of a cut may have different rings",
+             "simulation:MomentHolds.NeedOneRing")
+RINGKV_PLANT(kBucketsBeforeCut, "buckets-before-cut", "the buckets are those of the survey before the cut",
+             "simulation:MomentBackups.HaveABucketThatTheSurveyLacked")
+RINGKV_PLANT(kPresentRing, "present-ring", "an export asks the present owners",
+             "simulation:MomentExports.AskTheOwnersOfTheirOwnRing")
+RINGKV_PLANT(kCountIncomplete, "count-incomplete", "a pin counts for partitions that it lacks",
+             "simulation:MomentHolds.NeedAMajorityOfCompleteOwners")
+RINGKV_PLANT(kReadMinority, "read-minority", "an export makes do with one owner",
+             "simulation:MomentExports.ShowAWriteThatTheKeeperHasMissed")
+RINGKV_PLANT(kNoEcho, "no-echo", "a member without the pin answers from its live store",
+             "simulation:MomentExports.PassOverAnOwnerThatHasRestarted")
+RINGKV_PLANT(kLiveFloors, "live-floors", "a pin's records come with the live store's floors",
+             "simulation:MomentExports.UseTheFloorsOfThePins")
+RINGKV_PLANT(kHintsBeforeCut, "hints-before-cut", "the hints are those of the survey before the cut",
+             "simulation:MomentBackups.AreDegradedByAHintThatTheSurveyLacked")
+RINGKV_PLANT(kSkipLoneVersion, "skip-lone-version", "an export passes over a version that only one of its owners has",
+             "simulation:MomentExports.ShowAWriteThatTheKeeperHasMissed")
+RINGKV_PLANT(kIgnoreIntent, "ignore-intent", "an export takes the value beside an intent",
+             "simulation:MomentExports.ApplyCommittedIntents")
+RINGKV_PLANT(kLiveSlot, "live-slot", "an intent is judged by the live slot",
+             "simulation:MomentExports.IgnoreACommitAfterTheMoment")
+RINGKV_PLANT(kSlotReadTwice, "slot-read-twice", "the keeper doesn't remember the slots that it has read",
+             "simulation:MomentExports.JudgeAllIntentsByOneReadingOfTheSlot")
+RINGKV_PLANT(kExpireByReader, "expire-by-reader", "expiry goes by the time of each export",
+             "simulation:MomentExports.ShowAValueThatHasExpiredSince")
+RINGKV_PLANT(kLiveDigests, "live-digests", "the partitions' digests come from the live stores",
+             "simulation:MomentBackups.RecordTheDigestsOfThePins")
+RINGKV_PLANT(kDigestWithIntent, "digest-with-intent", "a digest is recorded for a partition with an intent",
+             "simulation:MomentBackups.ReadAPartitionWithIntentsAgain")
+RINGKV_PLANT(kTrustLiveParent, "trust-live-parent", "a moment skips partitions by the digests of a parent without one",
+             "simulation:MomentBackups.DoNotTrustTheDigestsOfALiveParent")
+RINGKV_PLANT(kMixCuts, "mix-cuts", "a backup goes on in a new cut, and still claims a moment",
+             "simulation:MomentBackups.HaveNoMomentIfTheyReadTwoCuts")

@@ -501,6 +501,8 @@ bool ClientRequests::retry_refused(Number number, Request& request, const Status
     if (!router_.knows_node_of_own_site()) return false;
     request.is_known_local = true;
   }
+  // A member allows one hold a second, so a quick retry would only hide why the cut has failed.
+  if (refusal.code() == StatusCode::kUnavailable && holds_body<ClientCut>(request.request.body)) return false;
   ++request.refusals;
   if (refusal.code() == StatusCode::kUnavailable && request.refusals > kUnavailableRetriesMax) return false;
   Time at = clock_.now() + retry_pause(request.refusals, ground_.random);

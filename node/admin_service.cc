@@ -80,6 +80,23 @@ void AdminService::serve(const Requester& requester, const ClientSurvey& request
   replies_.answer(requester, {}, survey_of(life_, member_, request));
 }
 
+// An older release would close its connection on a hold.
+void AdminService::serve(const Requester& requester, const ClientCut& request, Time deadline) {
+  const Arrival arrival = life_.arrival(requester, deadline);
+  if (request.action != ClientCut::Action::kTake) return life_.on_cut_request(arrival, request);
+  CutKeeper::Take take{.survey = survey_of(life_, member_, {})};
+  for (const Member& one : life_.ring().description().members) {
+    const Features* features = member_.greetings().features_of(one);
+    if (features == nullptr || one.lost || !life_.ring_view().is_reachable(one.node)) continue;
+    if (!features->contains(kCutsFeature)) {
+      const Status why = forbidden(cat(one.name, " runs a release that can't keep a moment; upgrade it"));
+      return replies_.answer(requester, why.with_reason(StatusReason::kCutsUnsupported));
+    }
+    take.members.push_back(one.node);
+  }
+  life_.on_cut_request(arrival, std::move(take));
+}
+
 void AdminService::serve(const Requester& requester, const ClientHotKeys& request, Time deadline) {
   const Coordinator& coordinator = life_.coordinator();
   const WallMicros wall_now = life_.arrival(requester, deadline).wall_now;

@@ -50,6 +50,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientStatistics& request, Time deadline);
   void serve(const Requester& requester, const ClientHistory& request, Time deadline);
   void serve(const Requester& requester, const ClientSurvey& request, Time deadline);
+  void serve(const Requester& requester, const ClientCut& request, Time deadline);
   void serve(const Requester& requester, const ClientHotKeys& request, Time deadline);
   void serve(const Requester& requester, const ClientSlowRequests& request, Time deadline);
   void serve(const Requester& requester, const ClientBuckets& request, Time deadline);

@@ -93,7 +93,9 @@ class HealthJudge {
     const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
     if (awaits_members) outage.unwritable = ring_.partitions();
     ClusterHealth health;
-    health.healthy = !outage.exists();
+    const Positions stuck = members_where(
+        [this](uint16_t one) { return answers(one) && conditions_[one].report->has_stuck_intents; });
+    health.healthy = !outage.exists() && stuck.empty();
     health.node = writers_.name_of(writers_.self());
     health.partitions = ring_.partitions();
     health.unreadable_partitions = outage.unreadable;
@@ -115,11 +117,19 @@ class HealthJudge {
       health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
                                    " nodes of --bootstrap-expect have joined; start the others"));
     }
+    if (!stuck.empty() && !outage.exists()) {
+      health.reasons.push_back(cat(names_of(stuck),
+                                   " can't learn the outcome of an atomic write that has locked keys; bring "
+                                   "back the nodes or links that are down"));
+    }
     health.warnings = warnings_besides(outage, links);
     health.warnings.insert(health.warnings.end(), tls_warnings.begin(), tls_warnings.end());
     if (outage.exists()) {
       health.summary = cat("The cluster cannot serve ", outage_text(outage, ring_.partitions()), " because ",
                            health.reasons.front(), ".", local_verdict);
+    } else if (!stuck.empty()) {
+      health.summary =
+          cat("The cluster cannot serve some consistent keys because ", health.reasons.back(), ".");
     } else if (!health.warnings.empty()) {
       health.summary =
           cat("The cluster serves reads and writes for all keys, but ", health.warnings.front(), ".");

@@ -102,7 +102,7 @@ void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
   const bool is_worthwhile =
       has_much_garbage(life) &&
       space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes, space.size_bytes);
-  if (life.is_reclaiming()) return;
+  if (life.is_reclaiming() || life.pins().size() > 0) return;  // A pin would keep the deleted data.
   if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space), space.size_bytes}) &&
       !is_worthwhile)
     return;

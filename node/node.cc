@@ -653,6 +653,7 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
                                  });
   entry_->cancel();
   if (life_ != nullptr) life_->stop_converging();
+  if (life_ != nullptr) life_->end_cuts(why_not_serving());
   if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
   if (serving() && ring()->members.size() > 1 && !planted(Plant::kStopWithoutHandover))

@@ -91,6 +91,9 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
+  // The cut's own ring says which buckets exist.
+  if (auto* scan = std::get_if<ClientScan>(&request.body); scan != nullptr && scan->reads_cut())
+    return life_.on_cut_request(life_.arrival(requester, deadline), std::move(*scan));
   visit_body(
       [&]<class Request>(Request& body) {
         if constexpr (kTraitsOf<Request>.served_by == ServedBy::kWatches) {
@@ -141,7 +144,15 @@ void NodeRequests::call_roll(RollCall::Read read) {
 
 template <class Request>
 void NodeRequests::serve_by_present_ring(const Requester& requester, Request request, Time deadline) {
-  if constexpr (kTraitsOf<Request>.served_by == ServedBy::kAdmin) {
+  if constexpr (std::is_same_v<Request, ClientCut>) {
+    if (life_.ring().description().open || request.action != ClientCut::Action::kTake)
+      return admin_.serve(requester, request, deadline);
+    // As for a first read, the voters must confirm that no later ring has data.
+    call_roll({0, deadline, [this, requester, deadline](const Status& status) {
+                 status.ok() ? admin_.serve(requester, ClientCut(), deadline)
+                             : replies_.answer(requester, status);
+               }});
+  } else if constexpr (kTraitsOf<Request>.served_by == ServedBy::kAdmin) {
     admin_.serve(requester, request, deadline);
   } else if constexpr (std::is_same_v<Request, ClientPut>) {
     take_put(requester, std::move(request), deadline);
@@ -156,6 +167,11 @@ void NodeRequests::serve_by_present_ring(const Requester& requester, Request req
 void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request, Time deadline) {
   const std::string& target = *target_of(request);
   const Member* other = life_.ring().description().find_member(target);
+  if (other == nullptr &&
+      (std::holds_alternative<ClientScan>(request.body) || holds_body<ClientCut>(request.body))) {
+    const Status why = unavailable(cat(display_key(target), " is no member, so it keeps no moment"));
+    return replies_.answer(requester, why.with_reason(StatusReason::kCutLost));
+  }
   if (other == nullptr)
     return replies_.answer(requester,
                            invalid_argument(cat("no member of the cluster is named ", display_key(target))));

@@ -141,7 +141,7 @@ class Walk {
       return corruption(cat("key ", display_key(parts->key), ": ", outline.status().message()));
     }
     ScanRecord record{std::string(storage_key), {}, outline->head.context.stripped};
-    if (step_.values) {
+    if (step_.values || (step_.whole_intents && encodes_intent(bytes))) {
       record.bytes = bytes;
     } else {
       const RecordHead& head = outline->head;

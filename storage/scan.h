@@ -26,6 +26,7 @@ struct ScanStep {
   // Adds up each leaf that the step touches, reading beyond both of its ends as far as that needs.
   bool sum_leaves = false;
   ScanBounds bounds = {};
+  bool whole_intents = false;  // A record with an intent stays whole, even without `values`.
 };
 
 struct ScanRecord {

@@ -87,6 +87,8 @@ enum class FrameType : uint8_t {
   kRegisterVote = 90,
   kRegisterRead = 91,
   kRegisterReadReply = 92,
+  kPinRequest = 93,
+  kPinReply = 94,
 };
 
 struct Frame {

@@ -64,6 +64,8 @@ struct ClientSurvey;
 struct ClientHotKeys;
 struct ClientSlowRequests;
 struct ClientRenameSite;
+struct ClientCut;
+struct CutReport;
 struct RoutingTable;
 struct PlanOutline;
 struct HistoryReport;
@@ -76,7 +78,7 @@ struct AdminRequest
             ClientRepair, ClientPurge, ClientScrub, ClientPartitionSizes, ClientPlanShow, ClientPlan,
             ClientCommitPlan, ClientCancelPlan, ClientTransfers, ClientThrottle, ClientForceRing,
             ClientDropBucket, ClientCompact, ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys,
-            ClientRenameSite, ClientSlowRequests> {
+            ClientRenameSite, ClientSlowRequests, ClientCut> {
   using Boxed::Boxed;
 };
 
@@ -84,7 +86,7 @@ struct AdminReply
     : Boxed<LocalRecord, Explanation, ClusterStatus, RingInfo, Statistics, std::vector<BucketInfo>,
             RoutingTable, std::vector<HintInfo>, std::vector<LagInfo>, RepairReport, PurgeReport, ScrubReport,
             std::vector<PartitionSize>, PlanOutline, TransferReport, ForceReport, CompactReport,
-            HistoryReport, SecurityReport, Survey, HotKeyReport, SlowReport> {
+            HistoryReport, SecurityReport, Survey, HotKeyReport, SlowReport, CutReport> {
   using Boxed::Boxed;
 };
 

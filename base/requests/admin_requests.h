@@ -122,6 +122,25 @@ struct ClientSurvey {
   uint64_t finished_backup_ms = 0;  // If not zero, a backup that began then has finished.
 };
 
+// A cut is the members' stores at one moment (docs/internals/cuts.md). The node that takes it is its keeper.
+struct ClientCut {
+  enum class Action : uint8_t { kTake = 0, kRenew = 1, kDrop = 2 };
+
+  Action action = Action::kTake;
+  std::string node = {};  // the keeper; empty: the node asked
+  uint64_t id = 0;        // for kRenew and kDrop
+};
+
+// The answer to ClientCut::Action::kTake.
+struct CutReport {
+  uint64_t id = 0;
+  std::string keeper = {};
+  // `now_ms` is the moment. A member is `up` if its pin is in the cut, and `hints_for` adds up all pins. A
+  // partition has a digest only if all its owners have pinned the same one.
+  Survey survey = {};
+  uint32_t late_members = 0;  // They are reachable but not in the cut, so another try may include them.
+};
+
 struct ClientPlanShow {};
 
 struct ClientPlan {

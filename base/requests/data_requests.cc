@@ -13,7 +13,7 @@ size_t bytes_of(const ClientPut& put) {
 
 size_t bytes_of(const ClientScan& scan) {
   return scan.bucket.size() + scan.prefix.size() + scan.after.size() + scan.from.size() + scan.until.size() +
-         (scan.exported ? scan.exported->first_key.size() : 0);
+         (scan.exported ? scan.exported->first_key.size() + scan.exported->keeper.size() : 0);
 }
 
 // Every receipt has this text, so it is built with one allocation.

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/ids.h"
 #include "base/requests/write_kinds.h"
@@ -88,6 +89,8 @@ struct ExportRange {
   // Nodes use it only for an ordered bucket. The client drops the keys below it from the other pages.
   std::string first_key = {};
   bool knows_consistent_buckets = true;  // It is false only in a request of a client before 0.3.0.
+  uint64_t cut = 0;                      // If not zero, the export reads this cut (see CutReport).
+  std::string keeper = {};               // of that cut
 };
 
 struct ClientScan {
@@ -107,6 +110,7 @@ struct ClientScan {
 
   // Only the scan of one group of an ordered bucket may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }
+  bool reads_cut() const { return exported && exported->cut != 0; }
 };
 
 // Returns the bytes of memory that a scan holds while it waits.
@@ -114,6 +118,8 @@ size_t bytes_of(const ClientScan& scan);
 
 struct EncodedExport {
   std::string bytes;  // base/requests/whole_key_codec.h
+  uint64_t cut = 0;  // The page is from this cut. An older release ignores ExportRange::cut, and leaves it 0.
+  std::vector<Partition> partitions_with_intents = {};  // only in a cut; in order
 };
 
 // These two inspect the copies of a key. Their answers are reports.

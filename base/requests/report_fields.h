@@ -266,6 +266,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::limited_buckets, {16, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group_bucket, {17, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group, {18, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::has_stuck_intents, {19, "", Form::kPlain, Shown::kNever});
   }
 };
 
@@ -505,6 +506,17 @@ struct Fields<Survey> {
     field(&Survey::digested_partitions, {8, "digested_partitions"});
     field(&Survey::digests, {9, "digests"});
     field(&Survey::now_ms, {10, "now_ms"});
+  }
+};
+
+template <>
+struct Fields<CutReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&CutReport::id, {1, "id", Form::kHex});
+    field(&CutReport::keeper, {2, "keeper"});
+    field(&CutReport::survey, {3, "survey"});
+    field(&CutReport::late_members, {4, "late_members"});
   }
 };
 

@@ -59,7 +59,7 @@ const std::string* bucket_of_keys(const ClientRequest& request) {
           return &body.scan.bucket;
         } else if constexpr ((kTraitsOf<Request>.role == Role::kRead ||
                               kTraitsOf<Request>.role == Role::kWrite) &&
-                             !std::is_same_v<Request, ClientHotKeys>) {
+                             !std::is_same_v<Request, ClientHotKeys> && !std::is_same_v<Request, ClientCut>) {
           return &body.bucket;
         } else {
           return nullptr;
@@ -104,7 +104,9 @@ RequestTraits traits_of(const ClientRequest& request) {
 const std::string* target_of(const ClientRequest& request) {
   return visit_body(
       []<class Request>(const Request& body) -> const std::string* {
-        if constexpr (kTraitsOf<Request>.forwarding != Forwarding::kToNamedNode) {
+        if constexpr (std::is_same_v<Request, ClientScan>) {
+          return body.reads_cut() && !body.exported->keeper.empty() ? &body.exported->keeper : nullptr;
+        } else if constexpr (kTraitsOf<Request>.forwarding != Forwarding::kToNamedNode) {
           return nullptr;
         } else if constexpr (std::is_same_v<Request, ClientFault>) {
           return body.kind == ClientFault::Kind::kClock ? &body.peer : nullptr;
@@ -128,6 +130,10 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
                ? Status()
                : forbidden(cat("a backup of all buckets needs the role read:*, which ",
                                display_key(principal.name), " doesn't have"));
+  }
+  if (holds_body<ClientCut>(request.body) && !principal.has(Role::kRead, "*")) {
+    return forbidden(cat("reading one moment pauses all buckets and needs the role read:*, which ",
+                         display_key(principal.name), " doesn't have"));
   }
   if (const auto* hot = get_body_if<ClientHotKeys>(&request.body)) {
     for (const std::string& bucket : hot->buckets) {

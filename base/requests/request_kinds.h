@@ -71,6 +71,7 @@ RINGKV_REQUEST_KIND(ClientStatistics,     "stats",           kRead,       kAdmin
 RINGKV_REQUEST_KIND(ClientPartitionSizes, "partition-sizes", kRead,       kAdmin,       kToNamedNode, kMonitor);
 RINGKV_REQUEST_KIND(ClientHistory,        "history",         kRead,       kAdmin,       kToNamedNode, kMonitor);
 RINGKV_REQUEST_KIND(ClientSurvey,         "survey",          kRead,       kAdmin,       kToNamedNode, kRead);
+RINGKV_REQUEST_KIND(ClientCut,            "cut",             kRepeatable, kAdmin,       kToNamedNode, kRead);
 RINGKV_REQUEST_KIND(ClientHotKeys,        "hot",             kRead,       kAdmin,       kToNamedNode, kRead);
 RINGKV_REQUEST_KIND(ClientSlowRequests,   "slow",            kRead,       kAdmin,       kToNamedNode, kNone);
 RINGKV_REQUEST_KIND(ClientBuckets,        "bucket-list",     kRead,       kAdmin,       kNever,       kMonitor);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -11,6 +12,8 @@
 #include "ringkv/status.h"
 
 namespace ringkv {
+
+struct AtomicTurn;
 
 enum class ReadFirst : uint8_t {
   kIfAsked,   // It reads the versions only if the client asks for that and gives no context.
@@ -62,6 +65,7 @@ struct EncodedAtomic {
   static constexpr WriteTraits kTraits{"atomic", kAtomicWritesFeature, ReadFirst::kValue,
                                        StampedBy::kFirstOwner, false};
   std::string bytes;
+  std::shared_ptr<AtomicTurn> turn = {};  // only within a node
 };
 
 using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport, EncodedAtomic>;

@@ -31,6 +31,9 @@ struct ClusterView {
   // This member answers, but its disk has stalled, so requests treat its copies as unreachable. It may be
   // this node.
   std::optional<NodeId> passed_over = {};
+  // The boots of this node and of the members that seem to run, in order. Only atomic writes need the list,
+  // so it is empty until the cluster uses them.
+  std::vector<Boot> running_boots = {};
 
   bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
@@ -38,6 +41,9 @@ struct ClusterView {
   }
   bool is_fit(NodeId node) const { return !std::binary_search(unfit.begin(), unfit.end(), node); }
   bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
+  bool seems_ended(Boot boot) const {
+    return !running_boots.empty() && !std::binary_search(running_boots.begin(), running_boots.end(), boot);
+  }
   // Returns zero if the member is near or has not been measured yet.
   Duration round_trip(NodeId node) const {
     const auto far = round_trips.find(node);

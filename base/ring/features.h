@@ -60,6 +60,10 @@ inline constexpr const char* kBucketLimitsFeature = "bucket-limits";
 // Members forward the steps of atomic writes to each other, and store slots and records of format 4.
 inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
 
+// The node pins its store for a backup (docs/internals/cuts.md). It stores nothing for that, so the ring
+// never records this feature.
+inline constexpr const char* kCutsFeature = "cuts";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
   return {kAtomicWritesFeature,
@@ -67,6 +71,7 @@ inline Features supported_features() {
           kBucketLimitsFeature,
           kClusterSecretFeature,
           kConsistentBucketsFeature,
+          kCutsFeature,
           kOrderedBucketsFeature,
           kRetiredBootsFeature,
           kSitesFeature,

@@ -27,7 +27,7 @@ Result<Manifest> read_checkpoint(const Directory& directory, const std::string& 
 bool can_become(const Manifest& begun, const Manifest& wanted, const BackupOptions& options) {
   return !begun.slices.empty() && has_same_buckets(begun.buckets, wanted.buckets) &&
          (begun.parent.empty() || begun.parent_sha256 == wanted.parent_sha256) &&
-         !(options.strict && begun.degraded);
+         !(options.strict && begun.degraded) && options.moment != BackupMoment::kRequire;
 }
 
 Status forget_damaged_slices(const std::string& folder, const BackupOptions& options, Manifest& manifest) {

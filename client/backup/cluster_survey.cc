@@ -83,6 +83,10 @@ std::vector<std::string> ClusterSurvey::degradations() const {
     reasons.push_back(cat(short_list(silent_members), silent_members.size() == 1 ? " was" : " were",
                           " down at the start, and may hold writes that no other member has"));
   }
+  if (!late_members.empty()) {
+    reasons.push_back(
+        cat(short_list(late_members), " missed the moment, and may hold writes that no other member has"));
+  }
   if (hints > 0) reasons.push_back(cat(counted(hints, "hint"), " had not been delivered at the start"));
   return reasons;
 }

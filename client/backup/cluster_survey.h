@@ -17,7 +17,8 @@ struct ClusterSurvey {
   std::vector<std::string> digests = {};
   std::vector<std::string> silent_members = {};
   uint64_t hints = 0;
-  uint64_t deliverable_hints = 0;  // for members that have answered
+  uint64_t deliverable_hints = 0;              // for members that have answered
+  std::vector<std::string> late_members = {};  // They have answered, but are not in the cut.
 
   // Why a backup that starts now may lack acknowledged writes.
   std::vector<std::string> degradations() const;

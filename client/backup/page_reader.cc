@@ -13,6 +13,8 @@ constexpr std::chrono::milliseconds kPageRetryPauseMin{20};
 constexpr std::chrono::milliseconds kPageRetryPauseMax{1000};
 // Time without reading earns the right to read faster, but only for this long.
 constexpr std::chrono::milliseconds kRateCreditMax{100};
+// A cut counts as lost if it stays unavailable for this long after a first failure.
+constexpr std::chrono::seconds kCutUnavailableMax{10};
 
 }  // namespace
 
@@ -46,15 +48,32 @@ Result<ExportPage> PageReader::read(ExportOptions request) {
   request.all_acknowledged = true;
   request.allow_ordered = true;
   request.timeout = options_.timeout;
+  std::unique_lock lock(mutex_);
+  request.cut = cut_ ? cut_->id() : CutId();
+  sources_.cuts.insert(request.cut.number);
+  lock.unlock();
+  Result<ExportPage> page = read_patiently(request);
+  if (Status status = page.ok() ? count(*page) : Status(); !status.ok()) return status;
+  if (page.ok() || request.cut.number == 0 || options_.moment == BackupMoment::kRequire) return page;
+  lock.lock();
+  std::unique_ptr<Cut> lost = std::move(cut_);
+  if (lost) cut_loss_ = page.status();
+  lock.unlock();
+  lost.reset();  // This waits for the keeper.
+  return read(std::move(request));
+}
+
+Result<ExportPage> PageReader::read_patiently(const ExportOptions& request) {
   const Clock::time_point start = Clock::now();
+  Clock::time_point cut_deadline = Clock::time_point::max();
   for (auto pause = kPageRetryPauseMin;; pause = std::min(2 * pause, kPageRetryPauseMax)) {
     if (Status status = check(); !status.ok()) return status;
     Result<ExportPage> page = keys_.export_page(request);
-    if (page.ok()) {
-      if (Status status = count(*page); !status.ok()) return status;
-      return page;
-    }
-    if (Clock::now() - start >= patience_with(page.status(), options_.timeout)) {
+    if (page.ok()) return page;
+    if (request.cut.number != 0 && page.status().code() != StatusCode::kOverloaded)
+      cut_deadline = std::min(cut_deadline, Clock::now() + kCutUnavailableMax);
+    if (page.status().reason() == StatusReason::kCutLost || Clock::now() >= cut_deadline ||
+        Clock::now() - start >= patience_with(page.status(), options_.timeout)) {
       const std::string bucket =
           request.bucket.empty() ? "the default bucket" : cat("the bucket ", display_key(request.bucket));
       // The fault lies with the cluster and not with the caller, even if it is a key that is too large.
@@ -75,6 +94,8 @@ Status PageReader::count(const ExportPage& page) {
   bytes_read_ += bytes;
   std::unique_lock lock(mutex_);
   if (degraded_.empty()) degraded_ = page.degraded;
+  for (const uint32_t partition : page.partitions_with_intents)
+    sources_.partitions_with_intents.insert(partition);
   if (options_.bytes_per_second == 0 || bytes == 0) return {};
   const std::chrono::duration<double> cost(static_cast<double>(bytes) /
                                            static_cast<double>(options_.bytes_per_second));

@@ -9,8 +9,9 @@
 #include <mutex>
 #include <string>
 
+#include "client/backup/moment.h"
 #include "ringkv/backup.h"
-#include "ringkv/whole_keys.h"
+#include "ringkv/cut.h"
 
 namespace ringkv::backup {
 
@@ -25,7 +26,9 @@ Status refuse_degraded(const std::string& reason);
 
 class PageReader {
  public:
-  PageReader(Store& store, const BackupOptions& options) : keys_(store), options_(options) {}
+  // If the cut is lost, it goes on with live reads, unless the options require a moment.
+  PageReader(Store& store, const BackupOptions& options, std::unique_ptr<Cut> cut = nullptr)
+      : keys_(store), options_(options), cut_(std::move(cut)), sources_{{cut_ ? cut_->id().number : 0}} {}
 
   Result<ExportPage> read(ExportOptions request);
 
@@ -37,10 +40,14 @@ class PageReader {
   uint64_t bytes_read() const { return bytes_read_; }
   // Why the first degraded page was degraded. It is empty if none was.
   std::string degraded() const;
+  // No read may be under way during these two calls.
+  const PageSources& sources() const { return sources_; }
+  const Status& cut_loss() const { return cut_loss_; }
 
  private:
   using Clock = std::chrono::steady_clock;
 
+  Result<ExportPage> read_patiently(const ExportOptions& request);
   Status count(const ExportPage& page);
   void pause_until(Clock::time_point time);
 
@@ -52,6 +59,9 @@ class PageReader {
   std::atomic<bool> is_stopped_ = false;
   Clock::time_point paid_until_ = Clock::now();  // when the rate allows the bytes that have been read
   std::string degraded_;
+  std::unique_ptr<Cut> cut_;
+  PageSources sources_;
+  Status cut_loss_;
 
   std::atomic<uint64_t> keys_read_ = 0;
   std::atomic<uint64_t> bytes_read_ = 0;

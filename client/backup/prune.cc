@@ -51,6 +51,7 @@ class IntactCheck {
 struct KeptOfSeries {
   uint32_t counted = 0;
   bool has_complete = false;  // One of those that count is not degraded.
+  std::string completed;      // This backup counts as one with the last that has counted.
 };
 
 // Returns why a backup doesn't count, or an empty string if it does. Such a backup stays until enough newer
@@ -83,9 +84,10 @@ Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions&
       const Result<std::string> reason = reason_not_to_count(info, intact, now_ms);
       if (!reason.ok()) return reason.status();
       if (reason->empty()) {
-        if (kept.counted++ >= options.keep)
+        if (info.id != kept.completed && kept.counted++ >= options.keep)
           plan.warnings.push_back(info.id + " is kept too, because it is the newest complete backup");
         kept.has_complete |= !info.degraded;
+        kept.completed = info.completes;
       } else {
         plan.warnings.push_back(cat(info.id, " ", *reason));
       }

@@ -23,7 +23,9 @@ Json backup_document(const BackupInfo& backup) {
       {"kind", backup.content_digest.empty() ? Json() : Json(backup.parent.empty() ? "full" : "incremental")},
       {"cluster_id", hex(backup.cluster_id)},
       {"bucket", backup.bucket ? Json(*backup.bucket) : Json()},
-      {"content_digest", backup.content_digest}};
+      {"content_digest", backup.content_digest},
+      {"one_moment", backup.one_moment}};
+  if (!backup.completes.empty()) json["completes"] = backup.completes;
   if (!backup.damage.empty()) json["damage"] = backup.damage;
   return json;
 }

@@ -278,6 +278,7 @@ struct TransferReport {
   std::vector<BucketSize> limited_buckets = {};
   std::string fullest_group_bucket = {};  // empty until the node has looked it up
   std::string fullest_group = {};         // as display_key() quotes it; empty in a cluster with TLS
+  bool has_stuck_intents = false;         // An atomic write's lock on a key can't be settled.
 };
 
 struct RepairReport {

@@ -3,9 +3,9 @@
 //   auto backup = ringkv::create_backup(*db, "/var/backups/ringkv");
 //   if (!backup.ok()) …
 //
-// A backup is not a snapshot of one moment. Each key is as a quorum read showed it at some time between the
-// start and the end. The backup has every write that W owners acknowledged before its start, or something
-// that replaced it. Later writes may be in it or not.
+// A backup holds the cluster as it was at one moment, with each atomic write whole or not at all. If
+// BackupInfo::one_moment is false, each key is as a quorum read showed it at some time during the backup.
+// Unless it is degraded, either kind has the writes that W owners acknowledged before its start.
 //
 // These calls wait, so they must not be called from a store's callback. They lock the directory, and fail at
 // once with UNAVAILABLE if another call holds it. CORRUPTION means that a backup is damaged.
@@ -44,6 +44,14 @@ struct BackupInfo {
   std::vector<std::string> warnings = {};
   // Set by list_backups if a manifest or a parent is damaged or missing. Other fields may then be empty.
   std::string damage = {};
+  bool one_moment = false;     // All keys are as they were at `started_at_ms`.
+  std::string completes = {};  // the backup without a moment that the same call has made just before
+};
+
+enum class BackupMoment : uint8_t {
+  kPrefer,   // Warns if there is no moment. After a lost moment or an interruption, it adds a second backup.
+  kRequire,  // Fails with UNAVAILABLE if there is no moment. It never continues an interrupted backup.
+  kOff,      // Pauses no writes.
 };
 
 struct BackupOptions {
@@ -57,6 +65,7 @@ struct BackupOptions {
   // For one request. A failing request is repeated for three times as long, or twelve times if OVERLOADED.
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   BackupProgressCallback on_progress = {};
+  BackupMoment moment = BackupMoment::kPrefer;
 };
 
 struct PruneReport {
@@ -68,8 +77,8 @@ struct PruneReport {
 
 struct BackupReport {
   BackupInfo backup;
-  bool resumed = false;     // The call has continued an interrupted backup, and has kept its id and start.
-  uint64_t keys_read = 0;   // from the cluster by this call, with or without their values
+  bool resumed = false;    // The call has continued an interrupted backup: this one, or the one it completes.
+  uint64_t keys_read = 0;  // from the cluster by this call, with or without their values
   uint64_t bytes_read = 0;  // likewise
   // With BackupOptions::keep. The backup is complete even if pruning has failed.
   std::optional<Result<PruneReport>> pruned = {};

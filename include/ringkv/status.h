@@ -60,6 +60,8 @@ enum class StatusReason : uint8_t {
   kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
   kAtomicUnsupported = 20,  // A member is too old for the first atomic write, or is away.
   kAtomicTooLarge = 21,     // An atomic write has too many entries, or too many bytes in all.
+  kCutLost = 22,            // The moment that an export reads is gone, so trying again can't help.
+  kCutsUnsupported = 23,    // A member is too old for a backup of one moment.
 };
 
 class [[nodiscard]] Status {

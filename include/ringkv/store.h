@@ -453,6 +453,7 @@ class Store {
 
  private:
   friend class Admin;
+  friend class Cut;
   friend class WholeKeys;
   // Hands one request over; the callback gets the reply or why there is none.
   virtual void submit(struct ClientRequest request, std::function<void(struct ClientReply)> done) = 0;

@@ -48,6 +48,12 @@ Status check_import(const WholeKey& whole);
 // if they are valid UTF-8.
 std::string dump_line(const WholeKey& whole, bool plain = false);
 
+// Names a Cut (ringkv/cut.h).
+struct CutId {
+  uint64_t number = 0;      // 0: no cut
+  std::string keeper = {};  // the member that serves its exports
+};
+
 struct ExportOptions {
   std::string bucket = {};
   std::string prefix = {};
@@ -63,6 +69,7 @@ struct ExportOptions {
   // separator. Without this flag, the export of such a bucket fails with FORBIDDEN.
   bool allow_ordered = false;
   std::string first_key = {};  // Keys of `first_token` that are below this one are left out.
+  CutId cut = {};              // Reads this cut instead of the live keys. See StatusReason::kCutLost.
 };
 
 struct ExportedKey {
@@ -79,6 +86,7 @@ struct ExportPage {
   std::vector<ExportedKey> keys;  // in order of token and key; may be empty before the end
   std::string after;              // the cursor of the next page; empty on the last page
   std::string degraded;           // Says why, if `all_acknowledged` was asked for and only r owners answered.
+  std::vector<uint32_t> partitions_with_intents = {};  // In a cut, atomic writes had locked keys there.
 
   friend bool operator==(const ExportPage&, const ExportPage&) = default;
 };

@@ -7,6 +7,7 @@
 
 #include "base/plants.h"
 #include "base/requests/atomic_codec.h"
+#include "base/requests/atomic_turn.h"
 #include "base/requests/reply_size.h"
 #include "base/text.h"
 #include "node/slow/finished_request.h"
@@ -61,6 +62,13 @@ bool is_consistent_get(const ClientRequest& request, const Coordinator* coordina
   if (get == nullptr || coordinator == nullptr) return false;
   const BucketDescription* bucket = coordinator->view().ring().description().find_bucket(get->bucket);
   return bucket != nullptr && bucket->is_consistent();
+}
+
+// Such a write follows its own read at once. In the queue, it would lose the keys that the read has locked.
+bool takes_over_locked_keys(const ClientRequest& request) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  const auto* atomic = put == nullptr ? nullptr : std::get_if<EncodedAtomic>(&put->change);
+  return atomic != nullptr && atomic->turn != nullptr && atomic->turn->stage == AtomicTurn::Stage::kHoldsKeys;
 }
 
 }  // namespace
@@ -129,7 +137,8 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
                            const Requester& requester) {
   const Time now = ticket.arrived_at;
   Tracked& tracked = track(ticket, caller, request);
-  if ((has_free_place(now) && queue_.size() == 0) || queue_.is_idle(tracked.party)) {
+  if ((has_free_place(now) && queue_.size() == 0) || queue_.is_idle(tracked.party) ||
+      takes_over_locked_keys(request)) {
     count_as_running(tracked);
     return parts_.start(caller, std::move(request), requester);
   }

@@ -24,7 +24,7 @@ void Committer::on_tick(Time now) {
 }
 
 void Committer::on_turn_end() {
-  if (is_abandoned_ || is_writing_ || !store_.has_staged()) return;
+  if (is_abandoned_ || is_writing_ || !store_.has_staged() || is_paused_) return;
   is_writing_ = true;
   began_at_ = clock_.now();
   committing_.swap(waiting_);

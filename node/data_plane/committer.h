@@ -59,6 +59,8 @@ class Committer {
   void on_tick(Time now);
   // Begins to write the open batch, unless another one is under way.
   void on_turn_end();
+  // While paused, no further batch begins. The one under way is finished as usual.
+  void set_paused(bool is_paused) { is_paused_ = is_paused; }
   // Drops all waiting messages and calls. No further batch is written.
   void abandon();
 
@@ -89,6 +91,7 @@ class Committer {
   std::vector<Waiting> committing_;  // These wait for the batch that is being written.
   bool is_writing_ = false;
   bool is_abandoned_ = false;
+  bool is_paused_ = false;
   Time began_at_;
   Time sync_due_at_ = Time::max();  // when the buffered batches must be synced
   BatchNumber last_write_batch_ = 0;

@@ -97,7 +97,8 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .is_first_boot = opened.generation <= 1,
                     .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); },
                     .bucket_sizes = &replica_.bucket_sizes(),
-                    .group_names = &group_names_.known()},
+                    .group_names = &group_names_.known(),
+                    .has_stuck_intents = [this] { return atomic_writes_.has_stuck_intents(); }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       reads_(
           environment.clock,
@@ -110,7 +111,12 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
           },
           [this](LifeReads::Found&& found) {
             std::visit([this](auto& read) { on_read(std::move(read)); }, found);
-          }) {
+          }),
+      pins_({store_.actor(), settings.token, settings.leaf_limits},
+            {environment.clock, *engine_, store_, hints_, wholeness_, committer_, jobs_, reads_,
+             coordinator_.puts_refused(), [this](MessageOutbox& outbox) {
+               if (!failed_) perform(outbox);
+             }}) {
   // Hints may arrive before the first tick has set the pace.
   convergence_.pace_transfers({.has_just_returned = true});
 }
@@ -263,6 +269,12 @@ void Life::on_message(NodeId, ReplicaGetReply&& reply, MessageOutbox& outbox) {
   coordinator_.on(std::move(reply), moment(), outbox);
 }
 
+void Life::on_message(NodeId from, ReplicaScan&& scan, MessageOutbox& outbox) {
+  if (scan.cut != 0 && pins_.serve(from, scan, moment(), outbox)) return;
+  if (scan.cut == 0 || planted(Plant::kNoEcho)) return replica_.on(from, std::move(scan), moment(), outbox);
+  outbox.send(from, ReplicaScanReply{scan.request, self_, unavailable("has lost the moment")});
+}
+
 void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outbox) {
   const Requester requester{.request = request.request, .forwarded_by = from};
   if (!std::holds_alternative<ClientPut>(request.body.body)) {
@@ -327,7 +339,7 @@ void Life::on_message(NodeId from, Body&& body, MessageOutbox& outbox) {
     if (converging_) convergence_.on(from, std::forward<Body>(body), moment(), outbox);
   } else {
     deliver_to_core(from, std::forward<Body>(body), moment(), outbox, replica_, coordinator_, registers_,
-                    watches_);
+                    watches_, cuts_, pins_);
   }
 }
 
@@ -371,6 +383,7 @@ void Life::on_committed(const Commit& commit) {
   run_ready();
   MessageOutbox outbox;
   const auto [now, wall_now] = moment();
+  pins_.on_committed(outbox);  // It comes first, because its answer must not wait for a paused batch.
   if (!failed_) subscribers_.on_committed(commit, outbox);
   store_.keep_storage_keys(subscribers_.has_groups());
   replica_.on_committed(commit.number, now, wall_now, outbox);
@@ -413,7 +426,15 @@ void Life::end_all_waits(const std::string& why) {
   if (!outbox.empty()) perform(outbox);
 }
 
+void Life::end_cuts(const std::string& why) {
+  pins_.close();
+  MessageOutbox outbox;
+  cuts_.fail_all(unavailable(why), environment_.clock.now(), outbox);
+  if (!outbox.empty()) perform(outbox);
+}
+
 void Life::refuse_puts(const std::string& reason) {
+  pins_.drop_all();  // They keep overwritten data on the disk.
   coordinator_.refuse_puts(reason);
   replica_.refuse_puts(reason);
   convergence_.refuse_puts(reason);
@@ -456,6 +477,7 @@ void Life::adopt_ring(RingDescription description, std::function<void()> on_disk
 
 void Life::answer_all(const Status& why) {
   end_all_waits(why.message());
+  pins_.close();
   MessageOutbox outbox;
   for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);
   perform(outbox);
@@ -535,12 +557,14 @@ Fitness Life::disk_fitness() const {
 }
 
 void Life::lose_all() {
+  pins_.drop_all();
   MessageOutbox outbox;
   convergence_.lose_all(outbox);
   perform(outbox);
 }
 
 Time Life::tick_due_at() const {
+  if (pins_.is_holding()) return Time::min();
   Time due = Time::max();
   for (const ProtocolCore* core : cores_) {
     due = std::min(due, core->tick_due_at());
@@ -552,6 +576,7 @@ Time Life::tick_due_at() const {
 void Life::on_tick(Time now) {
   disk_stalls_.tick(now);
   committer_.on_tick(now);
+  pins_.on_tick(now);
   MessageOutbox outbox;
   const Moment moment = this->moment();
   for (ProtocolCore* core : cores_) {
@@ -602,6 +627,7 @@ void Life::fail_all(const Status& why) {
   engine_->stop_reclaiming();
   committer_.abandon();
   reads_.clear();
+  pins_.close();
   MessageOutbox outbox;
   watches_.end_all(unavailable(why.message()), environment_.clock.now(), outbox);
   for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);

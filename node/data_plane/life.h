@@ -25,11 +25,13 @@
 #include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
+#include "node/data_plane/pins.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/atomic/atomic_writes.h"
 #include "replication/consistent/registers.h"
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
+#include "replication/cuts/cut_keeper.h"
 #include "replication/replica/replica.h"
 #include "replication/ring/ring.h"
 #include "replication/watch/subscribers.h"
@@ -88,6 +90,13 @@ class Life final : public DataPlane, private Committer::Observer {
     } else {
       coordinator_.on(arrival, std::forward<Request>(request), outbox);
     }
+    perform(outbox);
+  }
+  // Requests for the CutKeeper.
+  template <class Request>
+  void on_cut_request(const Arrival& arrival, Request request) {
+    MessageOutbox outbox;
+    cuts_.on(arrival, std::move(request), outbox);
     perform(outbox);
   }
   // Describes a request that arrives now.
@@ -154,6 +163,9 @@ class Life final : public DataPlane, private Committer::Observer {
     engine_->stop_reclaiming();
   }
 
+  // Drops this node's cuts and pins, and refuses further holds. A stop must not wait for a hold.
+  void end_cuts(const std::string& why);
+
   // Answers everything under way, and goes on.
   void answer_all(const Status& why);
   // Answers everything under way as of unknown outcome, or failed. For a life that ends.
@@ -184,6 +196,7 @@ class Life final : public DataPlane, private Committer::Observer {
   // The engine goes off the loop to be closed. Only when !off_loop(); the life is over.
   std::unique_ptr<Engine> release_engine() {
     withdraw_from_local_reader();
+    pins_.clear();
     return std::move(engine_);
   }
 
@@ -199,6 +212,8 @@ class Life final : public DataPlane, private Committer::Observer {
   CatchUp& catch_up() { return convergence_.catch_up(); }
   const Registers& registers() const { return registers_; }
   const AtomicWrites& atomic_writes() const { return atomic_writes_; }
+  const CutKeeper& cuts() const { return cuts_; }
+  const Pins& pins() const { return pins_; }
   const Watches& watches() const { return watches_; }
   const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
@@ -224,6 +239,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox);
   void on_message(NodeId from, ReplicaPutAck&& ack, MessageOutbox& outbox);
   void on_message(NodeId from, ReplicaGetReply&& reply, MessageOutbox& outbox);
+  void on_message(NodeId from, ReplicaScan&& scan, MessageOutbox& outbox);
   void on_message(NodeId from, ForwardedRequest request, MessageOutbox& outbox);
   void on_message(NodeId from, ClientAnswer&& answer, MessageOutbox& outbox);
   void on_message(NodeId from, IntentOverdue&& overdue, MessageOutbox& outbox);
@@ -261,9 +277,11 @@ class Life final : public DataPlane, private Committer::Observer {
   Convergence convergence_;
   Watches watches_{coordinator_.view(), boot()};
   Subscribers subscribers_;
-  // The coordinator comes first, because the registers and the watches share its view.
-  const std::array<ProtocolCore*, 6> cores_ = {&coordinator_, &registers_,   &atomic_writes_,
-                                               &watches_,     &subscribers_, &convergence_};
+  CutKeeper cuts_{coordinator_};
+  // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
+  // The coordinator comes next, because the registers and the watches share its view.
+  const std::array<ProtocolCore*, 7> cores_ = {&cuts_,    &coordinator_, &registers_,  &atomic_writes_,
+                                               &watches_, &subscribers_, &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;
@@ -277,6 +295,7 @@ class Life final : public DataPlane, private Committer::Observer {
   DiskStallWatch disk_stalls_;
   Committer committer_{environment_.clock, store_, jobs_, disk_stalls_, *this};
   LifeReads reads_;
+  Pins pins_;
   size_t reclaims_ = 0;  // under way, or waiting for a commit
   uint64_t reclaims_begun_ = 0;
   bool failed_ = false;

@@ -32,6 +32,8 @@ void add_metrics(const Life& life, Metrics& metrics) {
   metrics.gauge("partitions.incomplete", life.wholeness().incomplete(),
                 "Partitions that are catching up and serve no reads.");
   coordinator.statistics().add_to(metrics);
+  life.pins().add_to(metrics);
+  metrics.gauge("cuts.kept", life.cuts().size(), "Moments of backups whose exports this node coordinates.");
   life.watches().add_to(metrics);
   life.registers().add_to(metrics);
   life.atomic_writes().add_to(metrics);

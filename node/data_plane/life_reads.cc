@@ -76,6 +76,18 @@ void LifeReads::read(ReadSlice read) {
   reads_.add_alone(read.deadline, std::move(job));
 }
 
+void LifeReads::read_pin(Engine& pin, ReadSlice read, std::function<void(SliceRead)> then) {
+  auto result = std::make_shared<SliceRead>(SliceRead{.ticket = read.ticket});
+  reads_.add_alone(read.deadline, {[&pin, step = std::move(read.step), result](Engine&) {
+                                     take(scan_slice(pin, step), result->slice, result->status);
+                                     return Amount::kMuch;
+                                   },
+                                   [result, then = std::move(then)](bool in_time) {
+                                     if (!in_time) result->status = passed_over();
+                                     then(std::move(*result));
+                                   }});
+}
+
 template <class Answer, class Work>
 void LifeReads::read_in_background(uint64_t ticket, Work work) {
   auto result = std::make_shared<Answer>();

@@ -25,6 +25,8 @@ class LifeReads {
   // A client waits for these reads.
   void read(ReadRecord read);
   void read(ReadSlice read);
+  // The pin must stay until `then` is called, or until clear() was called and all workers have ended.
+  void read_pin(Engine& pin, ReadSlice read, std::function<void(SliceRead)> then);
   // These reads run in the background.
   void read(ReadRange read);
   void read(ReadHint read);

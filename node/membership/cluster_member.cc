@@ -1,6 +1,7 @@
 #include "node/membership/cluster_member.h"
 
 #include <algorithm>
+#include <set>
 #include <type_traits>
 #include <utility>
 
@@ -250,6 +251,7 @@ void ClusterMember::on_new_boot(NodeId node, Boot boot) {
   callbacks_.on_boot(node, boot);
   traffic_.gate().forget(node);
   data_plane_.on_boot(node);
+  if (!view_.running_boots.empty()) is_view_calm_ = false;
 }
 
 void ClusterMember::on_greeted_by(const PeerHello& hello) {
@@ -570,6 +572,17 @@ void ClusterMember::update_view_unless_calm() {
   if (!is_view_calm_ || !detector_->is_calm() || view_.round_trips != detector_->round_trips()) update_view();
 }
 
+// A greeting or gossip may be the first to bring a new boot, so both count.
+std::vector<Boot> ClusterMember::running_boots() const {
+  std::set<Boot> boots{settings_.self.boot};
+  for (const NodeId node : others_) {
+    if (!is_up(node) && !detector_->is_cut_off(node)) continue;
+    if (const PeerBook::Entry* met = greetings_.book().find(node)) boots.insert(met->boot);
+    if (const PeerState* state = gossip_->find(node)) boots.insert(state->boot);
+  }
+  return {boots.begin(), boots.end()};
+}
+
 void ClusterMember::update_view() {
   ClusterView view;
   for (const NodeId node : others_) {
@@ -584,6 +597,7 @@ void ClusterMember::update_view() {
   }
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
+  if (ring().description().features.contains(kAtomicWritesFeature)) view.running_boots = running_boots();
   assume_other_sites_are_far(view);
   add_fitness(*gossip_, others_, fewest_copies_in_a_scope(ring()), view);
   is_view_calm_ = view.unreachable.empty() && view.unfit.empty() && detector_->is_calm();

@@ -70,6 +70,8 @@ size_t bytes_of(const PeerMessage& message) {
 bool is_request(const PeerMessage& message) {
   const auto* put = std::get_if<ReplicaPut>(&message);
   if (put != nullptr && (put->source == Source::kHint || put->source == Source::kAntiEntropy)) return false;
+  const auto* scan = std::get_if<ReplicaScan>(&message);
+  if (scan != nullptr && scan->cut != 0) return false;  // It goes by the ring of its cut.
   return std::visit([](const auto& body) { return kIsRequest<std::decay_t<decltype(body)>>; }, message);
 }
 

@@ -49,6 +49,9 @@ void PeerTraffic::on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessa
       },
       message);
   if (is_gossip) return;
+  if (const auto* pin = serves_reads_ ? nullptr : std::get_if<PinRequest>(&message);
+      pin != nullptr && pin->step == PinStep::kHold)
+    return send(from, PinReply{.cut = pin->cut, .status = unavailable("is starting")});
   if (!serves_reads_ && is_read(message))
     return gate_.refuse(from, life_.ring(), message,
                         unavailable("is starting and has not heard from all members yet"));

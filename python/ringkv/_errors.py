@@ -53,6 +53,8 @@ class Reason(enum.Enum):
     OUT_OF_BOUNDS = 19
     ATOMIC_UNSUPPORTED = 20
     ATOMIC_TOO_LARGE = 21
+    CUT_LOST = 22
+    CUTS_UNSUPPORTED = 23
 
 
 class Error(Exception):

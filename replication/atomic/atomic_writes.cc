@@ -3,14 +3,18 @@
 #include <utility>
 
 #include "replication/atomic/atomic_run.h"
+#include "replication/atomic/intent_recovery.h"
 
 namespace ringkv {
 
-struct AtomicWrites::Runs : AtomicRun::Shared {};
+struct AtomicWrites::Runs : AtomicRun::Shared {
+  IntentRecovery::Keys recovering = {};
+};
 
 AtomicWrites::AtomicWrites(Coordinator& coordinator)
     : runs_(new Runs{{coordinator.environment(),
                       SlotPool(coordinator.view(), coordinator.environment().settings.boot),
+                      {},
                       StepSender(coordinator)}}) {
   coordinator.set_atomic_writes(*this);
 }
@@ -35,18 +39,11 @@ bool AtomicWrites::add_requester(RequestNumber write, const Requester& requester
 // The coordinator counts the steps that are under way.
 size_t AtomicWrites::under_way() const { return runs_->steps.pauses(); }
 
-// Each step gets one patient try, because the proposer asks again.
+bool AtomicWrites::has_stuck_intents() const { return !runs_->recovering.stuck.empty(); }
+
 void AtomicWrites::on(const IntentOverdue& overdue, Moment moment, MessageOutbox& outbox) {
-  constexpr uint32_t kAsAfterFailures = 2;
   ++overdue_intents_;
-  StepSender& steps = runs_->steps;
-  steps.decide(overdue.attempt, /*commit=*/false, moment.now + steps.patience(kAsAfterFailures),
-               {moment, outbox}, [&steps, overdue](const Result<bool>& is_committed, StepEvent event) {
-                 if (!is_committed.ok()) return;
-                 steps.settle({overdue.name.bucket, overdue.name.key, overdue.attempt, *is_committed,
-                               event.now(), kAsAfterFailures},
-                              event);
-               });
+  std::make_shared<IntentRecovery>(runs_->steps, runs_->recovering, overdue)->begin({moment, outbox});
 }
 
 bool AtomicWrites::take(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
@@ -56,9 +53,9 @@ bool AtomicWrites::take(const ClientAnswer& answer, Moment moment, MessageOutbox
 void AtomicWrites::tick(Moment moment, MessageOutbox& outbox) { runs_->steps.tick({moment, outbox}); }
 
 void AtomicWrites::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
-  for (const auto& [number, run] : std::map(runs_->unanswered))
-    run->fail(unavailable(why.message()), {{now}, outbox});
+  for (const auto& [number, run] : std::map(runs_->unanswered)) run->fail(why.message(), {{now}, outbox});
   runs_->steps.clear();
+  runs_->recovering = {};
   runs_->slots.give_up_all();
 }
 

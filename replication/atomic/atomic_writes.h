@@ -33,6 +33,8 @@ class AtomicWrites final : public AtomicService, public ProtocolCore {
   // Call this when the node is stopping. A step that fails is then not retried.
   void stop_repeating();
 
+  // Returns true if a key stays locked because the slot of its intent gives no decision.
+  bool has_stuck_intents() const;
   void add_to(Metrics& metrics) const;
 
  private:

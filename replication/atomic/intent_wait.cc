@@ -4,12 +4,18 @@
 #include <chrono>
 
 #include "base/plants.h"
+#include "base/requests/atomic_turn.h"
 
 namespace ringkv {
 
-void IntentWait::add_waiter(const AtomicAttempt& waiter, Duration round_trip) {
-  if (was_due_ || waiter.began > holder_.began || planted(Plant::kNoPriority)) return;
-  due_at_ = std::min(due_at_, since_ + std::chrono::milliseconds(10) + 4 * round_trip);
+void IntentWait::add_waiter(const AtomicAttempt& waiter, Duration round_trip, Time now) {
+  if (waiter.began > holder_.began || planted(Plant::kNoPriority)) return;
+  // A write that takes its keys over from a read arrives just before that read's settlement.
+  shorten(waiter.began == AtomicTurn::kGoesFirst ? now : since_, round_trip);
+}
+
+void IntentWait::shorten(Time from, Duration round_trip) {
+  if (!was_due_) due_at_ = std::min(due_at_, from + std::chrono::milliseconds(10) + 4 * round_trip);
 }
 
 bool IntentWait::take_if_due(Time now) {

@@ -13,7 +13,9 @@ class IntentWait {
 
   // Shortens the wait if the waiter is at least as old as the holder. Every cycle of waiting attempts has
   // such a waiter, so this rule breaks every deadlock.
-  void add_waiter(const AtomicAttempt& waiter, Duration round_trip);
+  void add_waiter(const AtomicAttempt& waiter, Duration round_trip, Time now);
+  // Leaves the holder only enough time after `from` to finish if nothing hinders it.
+  void shorten(Time from, Duration round_trip);
   // Returns true if the holder should be aborted now. The abort becomes due again a second later, in case it
   // fails.
   bool take_if_due(Time now);

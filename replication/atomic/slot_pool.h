@@ -33,18 +33,21 @@ class SlotPool {
 
  private:
   // How many of a slot's owners this node can reach. A bare majority may not be enough, because one of its
-  // owners may still be catching up.
-  enum class Reach : uint8_t { kMinority, kMajority, kAll };
+  // owners may still be catching up. With kAllOthers, this node is no owner, so its death leaves the slot a
+  // spare one. The first owner is also near, so forwarding a commit costs little.
+  enum class Reach : uint8_t { kMinority, kMajority, kAll, kAllOthers };
 
   Partition partition_of(const AtomicAttempt& attempt) const;
   Reach reach_of(const AtomicAttempt& attempt) const;
+  Reach ideal_reach() const;
   AtomicAttempt make();
 
   const RingView& view_;
   const Boot boot_;
   uint64_t last_name_ = 0;
   size_t slots_ = 0;
-  uint32_t takes_until_search_ = 0;  // Until then, a slot with a bare majority is good enough.
+  uint32_t takes_until_search_ = 0;
+  Reach found_ = Reach::kAll;  // by the last search. Such a slot is good enough until the next one.
   bool replaces_refusing_slot_ = false;
   std::vector<AtomicAttempt> free_;  // the last attempt of each free slot
 };

@@ -5,66 +5,44 @@
 #include <memory>
 #include <utility>
 
-#include "storage/record/record_codec.h"
-
 namespace ringkv {
 
 StepSender::StepSender(Coordinator& coordinator)
     : coordinator_(coordinator), random_(~coordinator.environment().settings.boot.value) {}
 
-Arrival StepSender::arrival_for(Answered done, Time deadline, StepEvent event) {
+Arrival StepSender::arrival_for(ReplyTo to, Time deadline, StepEvent event) {
   const RequestNumber number = coordinator_.environment().numbers.next();
-  awaited_.emplace(number, std::move(done));
+  awaited_.emplace(number, std::move(to));
   return {{.request = number, .door = kDataPlaneDoor}, deadline, event.now(), event.moment.wall_now};
 }
 
-void StepSender::get(std::string_view bucket, std::string_view key, Time deadline, StepEvent event,
-                     std::function<void(Result<Record>, StepEvent)> done) {
-  auto answered = [done = std::move(done)](const ClientReply& reply, StepEvent later) {
-    done(reply.status.ok() ? decode_record(reply.outcome) : reply.status, later);
-  };
-  coordinator_.get_chosen_version(arrival_for(std::move(answered), deadline, event), bucket, key,
-                                  event.outbox);
+void StepSender::get(ReplyTo to, std::string_view bucket, std::string_view key, Time deadline,
+                     StepEvent event) {
+  coordinator_.get_chosen_version(arrival_for(std::move(to), deadline, event), bucket, key, event.outbox);
 }
 
 // A step has no operation id, so it is never sent again after a lost connection.
-void StepSender::write(ClientPut put, const AtomicStep& step, Time deadline, StepEvent event, Answered done) {
-  put.step = std::make_shared<const AtomicStep>(step);
-  coordinator_.on(arrival_for(std::move(done), deadline, event), std::move(put), event.outbox);
+void StepSender::write(ReplyTo to, ClientPut put, const AtomicStep& step, Time deadline, StepEvent event) {
+  to.step = put.step = std::make_shared<const AtomicStep>(step);
+  coordinator_.on(arrival_for(std::move(to), deadline, event), std::move(put), event.outbox);
 }
 
-void StepSender::decide(const AtomicAttempt& attempt, bool commit, Time deadline, StepEvent event,
-                        std::function<void(Result<bool>, StepEvent)> done) {
-  write({std::string(kSlotBucket), attempt.slot_key(), Delete()},
-        {commit ? AtomicStep::Kind::kCommit : AtomicStep::Kind::kAbort, attempt}, deadline, event,
-        [done = std::move(done)](const ClientReply& reply, StepEvent later) {
-          done(reply.status.ok() ? Result<bool>(reply.outcome == kCommittedOutcome) : reply.status, later);
-        });
+void StepSender::decide(ReplyTo to, const AtomicAttempt& attempt, bool commit, Time deadline,
+                        StepEvent event) {
+  write(std::move(to), {std::string(kSlotBucket), attempt.slot_key(), Delete()},
+        {commit ? AtomicStep::Kind::kCommit : AtomicStep::Kind::kAbort, attempt}, deadline, event);
 }
 
-void StepSender::settle(const Settlement& settlement, StepEvent event) {
-  auto answered = [this, again = settlement](const ClientReply& reply, StepEvent later) mutable {
-    // The intent of a dropped bucket has gone with it.
-    const bool is_settled =
-        reply.status.ok() || coordinator_.view().ring().description().has_dropped(again.bucket);
-    if (is_settled || !may_repeat_ || later.now() >= again.repeat_until) {
-      if (again.done) again.done(is_settled);
-      return;
-    }
-    ++again.failures;
-    pause(again.failures, again.repeat_until, later, [this, again](StepEvent then) { settle(again, then); });
-  };
-  const AtomicStep step{settlement.apply ? AtomicStep::Kind::kApply : AtomicStep::Kind::kRemove,
-                        settlement.attempt, settlement.failures > 0};
-  write({settlement.bucket, settlement.key, Delete()}, step, event.now() + patience(settlement.failures),
-        event, std::move(answered));
+void StepSender::echo(ReplyTo to, StepEvent event) {
+  coordinator_.environment().answer(arrival_for(std::move(to), event.now(), event).requester, {},
+                                    event.outbox);
 }
 
-void StepSender::pause(uint32_t failures, Time latest, StepEvent event, std::function<void(StepEvent)> then) {
+void StepSender::pause(ReplyTo to, uint32_t failures, Time latest, StepEvent event) {
   constexpr uint64_t kFirstPauseMicros = 2000;
   constexpr uint32_t kDoublingsMax = 8;
   const Duration pause(1 + random_.next() % (kFirstPauseMicros << std::min(failures, kDoublingsMax)));
-  pauses_.emplace(std::min(latest, event.now() + pause), std::move(then));
+  pauses_.emplace(std::min(latest, event.now() + pause), std::move(to));
 }
 
 Duration StepSender::patience(uint32_t failures) const {
@@ -79,13 +57,17 @@ Duration StepSender::patience(uint32_t failures) const {
 
 bool StepSender::take(const ClientAnswer& answer, StepEvent event) {
   const auto awaited = awaited_.extract(answer.requester.request);
-  if (!awaited.empty()) awaited.mapped()(answer.reply, event);
-  return !awaited.empty();
+  if (awaited.empty()) return false;
+  const ReplyTo& to = awaited.mapped();
+  to.machine->on_reply(to.index, to.step.get(), answer.reply, event);
+  return true;
 }
 
 void StepSender::tick(StepEvent event) {
-  while (!pauses_.empty() && pauses_.begin()->first <= event.now())
-    pauses_.extract(pauses_.begin()).mapped()(event);
+  while (!pauses_.empty() && pauses_.begin()->first <= event.now()) {
+    const ReplyTo to = std::move(pauses_.extract(pauses_.begin()).mapped());
+    to.machine->on_pause_ended(to.index, event);
+  }
 }
 
 void StepSender::clear() {

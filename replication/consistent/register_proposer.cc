@@ -189,14 +189,15 @@ void RegisterProposer::check_patience(Queue& queue, Time now, MessageOutbox& out
   const RingView& view = environment_.view;
   const auto oldest = std::find_if(queue.jobs.begin(), queue.jobs.end(),
                                    [](const Job& job) { return job.write && job.write->places(); });
-  if (oldest != queue.jobs.end())
-    queue.wait->add_waiter(oldest->write->put.step->attempt,
-                           view.longest_round_trip(view.owners_of(queue.name.place.partition)));
+  const Duration round_trip = view.longest_round_trip(view.owners_of(queue.name.place.partition));
+  if (oldest != queue.jobs.end()) queue.wait->add_waiter(oldest->write->put.step->attempt, round_trip, now);
+  const AtomicAttempt& holder = queue.wait->holder();
+  const bool is_dead = view.seems_ended(holder.boot) && !planted(Plant::kWaitForDeadBoot);
+  if (is_dead) queue.wait->shorten(now, round_trip);
   if (queue.wait->take_if_due(now)) {
-    const AtomicAttempt& holder = queue.wait->holder();
     outbox.send(view.self(), IntentOverdue{queue.name, holder});
     // Its coordinator may be dead, and each of its other attempts would block the key for as long again.
-    if (queue.wait->has_outlasted_patience(now))
+    if (is_dead || queue.wait->has_outlasted_patience(now))
       cancel_places(
           queue, [&holder](const AtomicAttempt& other) { return other.boot == holder.boot; }, now, outbox);
   }
@@ -560,9 +561,7 @@ RegisterProposer::Jobs::iterator RegisterProposer::fail(Queue& queue, Jobs::iter
   std::string_view reason = why.message();
   if (reason.starts_with(subject)) reason.remove_prefix(reason.find_first_not_of(": ", subject.size()));
   Status status = why.with_message(cat(subject, ": ", reason, job->write ? "; nothing was written" : ""));
-  if (!job->notes.empty())
-    status =
-        unknown_outcome_of(queue.name.key, {job->write->put.operation, environment_.settings.boot}, reason);
+  if (!job->notes.empty()) status = unknown_outcome_of(job->write->put, environment_.settings.boot, reason);
   return finish(queue, job, {std::move(status)}, {}, now, outbox);
 }
 

@@ -407,12 +407,15 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
   gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
 }
 
-void Coordinator::on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox) {
-  Result<ScanRequest::Question> question = scan_question(scan, environment_.view);
+void Coordinator::start_scan(const Arrival& arrival, const ClientScan& scan, std::shared_ptr<ScannedCut> cut,
+                             MessageOutbox& outbox) {
+  Result<ScanRequest::Question> question =
+      scan_question(scan, cut ? cut->view(environment_.view) : environment_.view);
   Status status = question.ok() ? check_room(load(arrival), bytes_of(scan)) : question.status();
   if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
   question->deadline = arrival.deadline;
   question->retired = environment_.settings.retired;
+  question->cut = std::move(cut);
   scans_.start(arrival.requester, *std::move(question), moment_of(arrival), outbox);
 }
 

@@ -74,7 +74,12 @@ class Coordinator final : public ProtocolCore {
 
   void on(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientGet& get, MessageOutbox& outbox);
-  void on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox);
+  void on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox) {
+    start_scan(arrival, scan, nullptr, outbox);
+  }
+  // Without a cut, the scan reads the live stores.
+  void start_scan(const Arrival& arrival, const ClientScan& scan, std::shared_ptr<ScannedCut> cut,
+                  MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientLocalGet& get, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientExplain& explain, MessageOutbox& outbox);
 

@@ -166,7 +166,7 @@ void Forwards::lose(RequestNumber number, const Status& why, Time now, MessageOu
   reply.timing = {.forward = now - forward.started, .last_owner = forward.to};
   if (const ClientPut* put = forward.put(); put != nullptr && !forward.refused) {
     reply.status = unknown_outcome_of(
-        put->key, {put->operation, environment_.settings.boot},
+        *put, environment_.settings.boot,
         cat("it was forwarded to ", environment_.view.name_of(forward.to), ", and ", why.message()));
   }
   finish(number, reply, outbox);

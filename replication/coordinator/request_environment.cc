@@ -55,4 +55,9 @@ Status unknown_outcome_of(std::string_view key, const OperationName& operation, 
   return unknown_outcome(cat(message, kRepetitionAdvice, name)).with_operation_id(name);
 }
 
+Status unknown_outcome_of(const ClientPut& put, Boot boot, std::string_view reason) {
+  if (put.step) return unknown_outcome(cat("key ", display_key(put.key), ": ", reason));
+  return unknown_outcome_of(put.key, {put.operation, boot}, reason);
+}
+
 }  // namespace ringkv

@@ -70,5 +70,7 @@ OperationTable::Outcome outcome_of(const Status& status);
 
 // UNKNOWN_OUTCOME; with the name by which its client can learn more, if it gave one.
 Status unknown_outcome_of(std::string_view key, const OperationName& operation, std::string_view reason);
+// The message for a step gives only the reason, because its atomic write may still have a certain outcome.
+Status unknown_outcome_of(const ClientPut& put, Boot boot, std::string_view reason);
 
 }  // namespace ringkv

@@ -17,6 +17,7 @@
 #include "base/requests/key_program.h"
 #include "base/requests/update_codec.h"
 #include "base/time.h"
+#include "replication/protocol/cut_messages.h"
 #include "replication/protocol/register_messages.h"
 #include "replication/protocol/watch_messages.h"
 #include "storage/floor_tail.h"
@@ -208,6 +209,7 @@ struct ReplicaScan {
   // Only for an ordered bucket. A release that would skip this field can't hold a ring with such a bucket.
   ScanBounds bounds = {};
   bool may_skip_audit = false;  // as in ReplicaGet
+  uint64_t cut = 0;             // If not zero, the owner reads its pin of this cut, whatever its ring is now.
 };
 
 struct ReplicaScanReply {
@@ -231,6 +233,7 @@ struct ReplicaScanReply {
   std::vector<PartitionFloor> floors;  // as of before the walk; in order
   std::vector<Actor> closed;           // in order
   bool unaudited = false;              // as in ReplicaGetReply
+  uint64_t cut = 0;                    // The reply is from the pin of this cut.
 };
 
 // To the best owner of its key, once: serve it as its coordinator.
@@ -464,7 +467,7 @@ struct MessageKinds {
                    ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
                    SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
                    RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
-                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue>;
+                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

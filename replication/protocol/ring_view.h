@@ -37,6 +37,7 @@ class RingView {
   void set_view(ClusterView view) { view_ = std::move(view); }
 
   const Ring& ring() const { return *ring_; }
+  const ClusterView& cluster_view() const { return view_; }
   NodeId self() const { return self_; }
   const RecordHasher& hasher() const { return hasher_; }
 
@@ -77,6 +78,7 @@ class RingView {
   // Returns an error with the reason kCannotPropose if this node should leave the writes to a fitter owner.
   Status check_fit_to_stamp(Partition partition, SiteNumber site = kNoSite) const;
   bool is_silent(NodeId node) const { return view_.is_silent(node); }
+  bool seems_ended(Boot boot) const { return view_.seems_ended(boot); }
   const std::vector<NodeId>& cut_off() const { return view_.cut_off; }
   // Returns zero for this node, for a near one, and for one that has not been measured yet.
   Duration round_trip(NodeId node) const { return view_.round_trip(node); }

@@ -88,6 +88,10 @@ class Engine {
   virtual std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
                                             Caching caching) = 0;
 
+  // Returns an engine that keeps showing the present contents (storage/engine/pinned_engine.h). It must be
+  // destroyed before this one. The call never waits for the disk.
+  virtual std::unique_ptr<Engine> pin() = 0;
+
   // Everything written so far into table files, synced.
   virtual Status flush() = 0;
 

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
+#include "storage/engine/pinned_engine.h"
 
 namespace ringkv {
 namespace {
@@ -39,6 +40,27 @@ class MemoryBatch final : public Batch {
 
   MemoryChanges changes_;
   size_t bytes_ = 0;
+};
+
+class MemoryPin final : public PinnedEngine {
+ public:
+  explicit MemoryPin(const MemoryDisk& disk) : disk_(disk.copy()) {}
+
+  std::unique_ptr<Batch> new_batch() override { return copy_.new_batch(); }
+  Result<Lookup> get(Family family, std::string_view key, std::string& value) override {
+    return copy_.get(family, key, value);
+  }
+  std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
+    return copy_.seek(family, lower, upper);
+  }
+  std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                    Caching caching) override {
+    return copy_.seek_back(family, lower, upper, caching);
+  }
+
+ private:
+  const std::unique_ptr<MemoryDisk> disk_;
+  MemoryEngine copy_{*disk_};
 };
 
 Status failure(std::string_view what, DiskError error) {
@@ -441,6 +463,8 @@ std::unique_ptr<Cursor> MemoryEngine::open_cursor(Family family, std::string_vie
   if (error) return std::make_unique<MemoryCursor>(disk_, failure("reading", *error));
   return std::make_unique<MemoryCursor>(disk_, family, lower, upper, reverse);
 }
+
+std::unique_ptr<Engine> MemoryEngine::pin() { return std::make_unique<MemoryPin>(disk_); }
 
 Status MemoryEngine::flush() {
   const std::lock_guard lock(disk_.mutex_);

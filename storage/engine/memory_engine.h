@@ -163,6 +163,7 @@ class MemoryEngine final : public Engine {
   std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override;
   std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
                                     Caching) override;
+  std::unique_ptr<Engine> pin() override;  // It copies all tables.
   Status flush() override;
   Status reclaim(Family, std::string_view, std::string_view) override { return {}; }
   void stop_reclaiming() override {}

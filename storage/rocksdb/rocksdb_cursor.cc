@@ -20,7 +20,8 @@ RocksdbCursor::RocksdbCursor(const Source& source, const Walk& walk)
       lower_slice_(lower_),
       upper_(walk.upper),
       upper_slice_(upper_),
-      snapshot_(&source.database),
+      own_snapshot_(&source.database, walk.snapshot == nullptr ? source.database.GetSnapshot() : nullptr),
+      snapshot_(walk.snapshot == nullptr ? own_snapshot_.snapshot() : walk.snapshot),
       near_erasures_(kIgnoresErasures && source.erasures.flushed < source.erasures.begun) {
   rocksdb::ReadOptions options = read_options();
   if (!upper_.empty()) options.iterate_upper_bound = &upper_slice_;
@@ -46,7 +47,7 @@ RocksdbCursor::RocksdbCursor(const Source& source, const Walk& walk)
 
 rocksdb::ReadOptions RocksdbCursor::read_options() {
   rocksdb::ReadOptions options;
-  options.snapshot = snapshot_.snapshot();
+  options.snapshot = snapshot_;
   return options;
 }
 

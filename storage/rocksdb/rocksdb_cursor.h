@@ -39,6 +39,7 @@ class RocksdbCursor final : public Cursor {
     std::string_view upper;
     bool reverse = false;
     Caching caching = Caching::kOff;
+    const rocksdb::Snapshot* snapshot = nullptr;  // Without one, the cursor takes its own.
   };
 
   RocksdbCursor(const Source& source, const Walk& walk);
@@ -61,7 +62,8 @@ class RocksdbCursor final : public Cursor {
   const rocksdb::Slice lower_slice_;
   const std::string upper_;
   const rocksdb::Slice upper_slice_;
-  rocksdb::ManagedSnapshot snapshot_;
+  rocksdb::ManagedSnapshot own_snapshot_;
+  const rocksdb::Snapshot* const snapshot_;
   bool near_erasures_;  // judged after the snapshot was taken, and before the iterator is made
   std::unique_ptr<rocksdb::Iterator> iterator_;
   rocksdb::Status looked_up_;  // the last key

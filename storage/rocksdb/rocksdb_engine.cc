@@ -12,6 +12,7 @@
 
 #include "base/text.h"
 #include "storage/engine/lost_ranges.h"
+#include "storage/engine/pinned_engine.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 #include "storage/rocksdb/rocksdb_cursor.h"
 #include "storage/rocksdb/rocksdb_failed_open.h"
@@ -149,6 +150,8 @@ class RocksdbEngine final : public Engine {
     return open_cursor(family, {.lower = lower, .upper = upper, .reverse = true, .caching = caching});
   }
 
+  std::unique_ptr<Engine> pin() override { return std::make_unique<Pin>(*this); }
+
   Status flush() override {
     if (failed_) return fenced();
     return checked("flushing", flush_all());
@@ -198,6 +201,29 @@ class RocksdbEngine final : public Engine {
   }
 
  private:
+  class Pin final : public PinnedEngine {
+   public:
+    explicit Pin(RocksdbEngine& engine) : engine_(engine), snapshot_(engine.open_.database.get()) {}
+
+    std::unique_ptr<Batch> new_batch() override { return engine_.new_batch(); }
+    Result<Lookup> get(Family family, std::string_view key, std::string& value) override {
+      rocksdb::ReadOptions options;
+      options.snapshot = snapshot_.snapshot();
+      return engine_.look_up(options, family, key, value);
+    }
+    std::unique_ptr<Cursor> seek(Family family, std::string_view lower, std::string_view upper) override {
+      return engine_.open_cursor(family, {.lower = lower, .upper = upper, .snapshot = snapshot_.snapshot()});
+    }
+    std::unique_ptr<Cursor> seek_back(Family family, std::string_view lower, std::string_view upper,
+                                      Caching caching) override {
+      return engine_.open_cursor(family, {lower, upper, /*reverse=*/true, caching, snapshot_.snapshot()});
+    }
+
+   private:
+    RocksdbEngine& engine_;
+    rocksdb::ManagedSnapshot snapshot_;
+  };
+
   rocksdb::ColumnFamilyHandle* handle(Family family) const {
     return open_.handles[static_cast<size_t>(family) + 1];
   }

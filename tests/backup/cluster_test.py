@@ -5,7 +5,8 @@ import signal
 import subprocess
 import unittest
 
-from restoring import RestoreCase, content_digest, lines_of, numbered
+from backups import state_of
+from restoring import RestoreCase, content_digest, numbered
 from clients import Clients, Counting, routed
 from processes import (FAILED, LONG, ROOT, UNKNOWN, Cluster, Node, keys_held, wait_converged, wait_hints_drained,
                        wait_joined, wait_until)
@@ -128,7 +129,7 @@ class UnderLoad(RestoreCase):
         def values(line):
             return [base64.b64decode(value).decode() for value in line.get("siblings_b64") or [line["value_b64"]]]
 
-        found = {key.decode(): values(line) for (_, key), line in lines_of(backup).items()}
+        found = {key.decode(): values(line) for (_, key), line in state_of(backup).items()}
         self.assertEqual([key for key, value in keys.items() if found.get(key) != [value]], [])
         self.assertEqual([key for key, count in acknowledged.items() if max(map(int, found.get(key, [0]))) < count], [])
         cluster["n3"].start()

@@ -7,11 +7,14 @@
 #include <string>
 #include <vector>
 
+#include "client/backup/bucket_walk.h"
 #include "client/backup/checkpoint.h"
 #include "client/backup/format/backup_id.h"
 #include "client/backup/format/lines.h"
 #include "client/backup/key_stream.h"
+#include "client/backup/moment.h"
 #include "ringkv/backup.h"
+#include "ringkv/cut.h"
 #include "ringkv/db.h"
 #include "ringkv/token.h"
 
@@ -59,6 +62,7 @@ TEST_F(EmbeddedBackup, IsCreatedListedVerifiedAndPruned) {
 
   const BackupReport second = *create_backup(*db_, backups_);
   EXPECT_EQ(second.backup.parent, first.backup.id);
+  EXPECT_TRUE(second.backup.one_moment);
   EXPECT_EQ(second.backup.keys, 99U);
   EXPECT_EQ(second.backup.keys_written, 3U);
   EXPECT_EQ(second.backup.keys_gone, 1U);
@@ -76,12 +80,43 @@ TEST_F(EmbeddedBackup, GoesOnAfterItsCallbackHasStoppedIt) {
   interrupt_backup();
   EXPECT_TRUE(list_backups(backups_)->empty());
 
-  const BackupReport report = *create_backup(*db_, backups_);
+  const BackupReport report = *create_backup(*db_, backups_, {.moment = BackupMoment::kOff});
 
   EXPECT_TRUE(report.resumed);
   EXPECT_LT(report.keys_read, 1000U);
   EXPECT_EQ(report.backup.content_digest,
             create_backup(*db_, backups_, {.full = true})->backup.content_digest);
+}
+
+TEST_F(EmbeddedBackup, ACutShowsItsMomentUntilItIsDestroyed) {
+  fill(1, "old");
+  std::unique_ptr<Cut> cut = *Cut::take(*db_, kPatience);
+  const ExportOptions options{.timeout = kPatience, .cut = cut->id()};
+  fill(2, "new");
+
+  std::vector<std::string> values;
+  const auto collect = [&values](const ExportedKey& key) {
+    values.push_back(key.whole.siblings.at(0).value);
+    return Status();
+  };
+  EXPECT_EQ(walk_bucket(*db_, options, collect), Status());
+  EXPECT_EQ(values, std::vector<std::string>{"old"});
+
+  cut.reset();
+  EXPECT_EQ(WholeKeys(*db_).export_page(options).status().reason(), StatusReason::kCutLost);
+}
+
+TEST(BackupCut, IsTakenAgainOnlyIfThatCanHelp) {
+  const auto with_hints = [](bool up) {
+    return CutReport{.survey = {.members = {{.name = "n1", .up = up, .hints_for = 1}}}};
+  };
+  EXPECT_FALSE(wants_another_cut(CutReport{}, 1));
+  EXPECT_TRUE(wants_another_cut(CutReport{.late_members = 1}, 1));
+  EXPECT_TRUE(wants_another_cut(with_hints(true), 1));
+  EXPECT_FALSE(wants_another_cut(with_hints(false), 1));
+  EXPECT_FALSE(wants_another_cut(forbidden("no role"), 1));
+  EXPECT_TRUE(wants_another_cut(overloaded("four pins"), 2));
+  EXPECT_FALSE(wants_another_cut(overloaded("four pins"), 3));
 }
 
 TEST_F(EmbeddedBackup, IsNotContinuedAfter24Hours) {

@@ -18,6 +18,8 @@ from backups import (BackupCase, as_state, b64, command, create, ctl, delete, fi
 from connections import Connection
 from processes import DONE, FAILED, FORBIDDEN, LONG, WAIT_S, WRONG_USE, Cluster, Node, wait_until
 
+LIVE = ("--moment", "off")
+
 
 class OneNode(BackupCase):
     def setUp(self):
@@ -115,12 +117,9 @@ class Increments(OneNode):
         pairs = {f"key:{i}": chance.randbytes(500).hex() for i in range(6000)}
         fill(self.node, pairs)
         full = self.create()
-        confirming = self.create()
-        self.assertEqual((confirming["parent"], confirming["keys_read"]), (full["id"], 6000))
-        self.assertLess(confirming["bytes_read"], 0.1 * full["bytes_read"])
 
         unchanged = self.create()
-        self.assertEqual((unchanged["parent"], unchanged["keys_read"]), (confirming["id"], 0))
+        self.assertEqual((unchanged["parent"], unchanged["keys_read"]), (full["id"], 0))
         self.assertEqual(unchanged["content_digest"], full["content_digest"])
         self.assertEqual(sorted(os.listdir(self.backups / unchanged["id"])), ["manifest.json", "manifest.sha256"])
 
@@ -134,9 +133,12 @@ class Increments(OneNode):
         self.assertLess(changed["bytes_read"], 0.1 * full["bytes_read"])
         self.check(changed, as_state({key: value for key, value in {**pairs, **changes}.items()
                                       if key not in chosen[40:]}))
-        self.assertLess(self.create()["keys_read"], changed["keys_read"])
         self.assertEqual(self.create()["keys_read"], 0)
         self.assertEqual(self.create("--full")["content_digest"], changed["content_digest"])
+
+    def test_without_a_moment_the_partitions_of_copied_keys_are_listed_once_more(self) -> None:
+        fill(self.node, numbered(100))
+        self.assertEqual([self.create(*LIVE)["keys_read"] for _ in range(3)], [100, 100, 0])
 
     def test_a_key_that_lived_only_during_a_backup_is_not_in_the_next_one(self) -> None:
         def pause_at(pattern: str) -> None:
@@ -145,7 +147,7 @@ class Increments(OneNode):
 
         kept, brief = numbered(2000), {f"brief:{i}": "x" for i in range(100)}
         fill(self.node, kept)
-        process = self.start(self.node, "backup", "create", self.backups, "--rate", "60KB")
+        process = self.start(self.node, "backup", "create", self.backups, "--rate", "60KB", *LIVE)
         pause_at("*/00.jsonl.gz")
         fill(self.node, brief)
         process.send_signal(signal.SIGCONT)
@@ -155,7 +157,7 @@ class Increments(OneNode):
         process.send_signal(signal.SIGCONT)
         self.assertEqual(process.wait(5 * WAIT_S), DONE)
 
-        self.check(self.create(), as_state(kept))
+        self.check(self.create(*LIVE), as_state(kept))
 
     def test_the_digests_of_an_earlier_release_are_not_trusted(self) -> None:
         empty = manifest_of(self.backups / self.create()["id"])
@@ -217,7 +219,7 @@ class Increments(OneNode):
 
     def test_a_full_backup_follows_30_increments(self):
         fill(self.node, numbered(3))
-        kinds = [self.create()["kind"] for _ in range(31)]
+        kinds = [self.create(*LIVE)["kind"] for _ in range(31)]
         self.assertEqual(len(self.offline("verify")["chain"]), 31)
         self.assertEqual([*kinds, self.create()["kind"]], ["full", *["incremental"] * 30, "full"])
 
@@ -274,7 +276,7 @@ class Interruptions(OneNode):
         process.wait(WAIT_S)
         return partial
 
-    def test_goes_on_and_the_next_backup_has_what_changed_meanwhile(self):
+    def test_goes_on_and_adds_a_moment_with_what_changed_meanwhile(self):
         partial = self.interrupt()
         self.assertEqual(self.ids(), [])
         changes = numbered(500, "changed")
@@ -282,15 +284,27 @@ class Interruptions(OneNode):
 
         report = self.create()
 
+        self.assertEqual((report["completes"], report["resumed"], report["one_moment"]), (partial.stem, True, True))
+        self.assertEqual(self.ids(), [partial.stem, report["id"]])
+        self.check(report, as_state({**self.PAIRS, **changes}))
+
+    def test_goes_on_without_a_moment_and_the_next_backup_has_what_changed_meanwhile(self) -> None:
+        partial = self.interrupt()
+        changes = numbered(500, "changed")
+        fill(self.node, changes)
+
+        report = self.create(*LIVE)
+
         self.assertEqual((report["id"], report["resumed"], report["keys"]), (partial.stem, True, 2000))
         self.assertLess(report["keys_read"], 2000)
-        self.check(self.create(), as_state({**self.PAIRS, **changes}))
+        self.assertFalse(report["one_moment"])
+        self.check(self.create(*LIVE), as_state({**self.PAIRS, **changes}))
 
     def test_trusts_no_file_of_the_interrupted_run(self):
         partial = self.interrupt()
         for file in partial.glob("*.gz"):
             file.write_bytes(bytes(file.stat().st_size))
-        self.check(self.create(), as_state(self.PAIRS))
+        self.check(self.create(*LIVE), as_state(self.PAIRS))
 
     def test_starts_anew_if_the_checkpoint_is_damaged(self):
         checkpoint = self.interrupt() / "checkpoint"
@@ -302,7 +316,7 @@ class Interruptions(OneNode):
 
     def test_fails_if_a_bucket_is_dropped_meanwhile(self):
         ctl(self.node, "bucket", "create", "b")
-        process, _ = self.start_slowly()
+        process, _ = self.start_slowly(*LIVE)
         process.send_signal(signal.SIGSTOP)
         ctl(self.node, "bucket", "drop", "b", "--yes")
         process.send_signal(signal.SIGCONT)
@@ -318,7 +332,8 @@ class Interruptions(OneNode):
         seconds = time.monotonic() - started
         for i in range(60 if LONG else 8):
             fill(self.node, numbered(100, f"round {i}"))
-            process = self.start(self.node, "backup", "create", self.backups, "--keep", "2", *["--full"][:i % 2])
+            # With a moment, most kills would hit the second that kvctl must wait after the last cut.
+            process = self.start(self.node, "backup", "create", self.backups, "--keep", "2", *LIVE, *["--full"][:i % 2])
             time.sleep(chance.uniform(0, 1.2 * seconds))
             process.kill()
             process.wait(WAIT_S)
@@ -362,7 +377,8 @@ class Refusals(OneNode):
 
     def test_wrong_uses_leave_nothing_behind(self):
         for flags, cause in ((("--bucket", "nope"), "nope"), (("--keep", "0"), "at least 1"),
-                             (("--keep", "-1"), "at least 1"), (("--rate", "50"), "50MB")):
+                             (("--keep", "-1"), "at least 1"), (("--rate", "50"), "50MB"),
+                             (("--moment", "on"), "prefer, require and off")):
             self.assertIn(cause, self.refusal(self.backups, *flags))
         self.assertFalse(self.backups.exists())
         (self.scratch / "notes").write_text("mine")
@@ -403,7 +419,7 @@ class Roles(BackupCase):
         for name, flags in (("all", ()), ("one", ("--bucket", "a"))):
             node.credentials = self.scratch / name
             report = create(node, self.backups, "--strict", *flags)
-            self.assertEqual(report["warnings"], [])
+            self.assertEqual((report["one_moment"], len(report["warnings"])), (False, 1) if flags else (True, 0))
             self.check(report, as_state(numbered(20), "a"))
 
 
@@ -416,10 +432,11 @@ class Degraded(BackupCase):
         fill(node, numbered(500))
         processes.wait_converged(node)
         first = create(node, self.backups, "--strict")
-        self.assertEqual([create(node, self.backups, "--strict")["keys_read"] for _ in range(2)], [500, 0])
+        self.assertEqual(create(node, self.backups, "--strict")["keys_read"], 0)
 
         # The node that kvctl was given dies during the backup.
-        process = self.start(cluster["n3"], "--json", "backup", "create", self.backups, "--full", "--rate", "10KB")
+        process = self.start(cluster["n3"], "--json", "backup", "create", self.backups, "--full", "--rate", "10KB",
+                             *LIVE)
         wait_until(lambda: list(self.backups.glob("*.partial/*.gz")), "the backup to begin")
         cluster["n3"].end(signal.SIGKILL)
         out, err = process.communicate(timeout=5 * WAIT_S)

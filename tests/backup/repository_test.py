@@ -95,7 +95,8 @@ class Local(RepositoryCase):
     def upload_a_pack(self) -> pathlib.Path:
         """Returns the repository's file that holds the values."""
         self.fill(self.node, {"large": random.randbytes(100_000).hex()})
-        self.assertEqual(self.upload()["warnings"], [])
+        report = self.upload()
+        self.assertEqual((report["warnings"], report["one_moment"]), ([], True))
         return max(self.repository.glob("data/*/*"), key=lambda file: file.stat().st_size)
 
     def read_after(self, pack: pathlib.Path, checks: int) -> None:

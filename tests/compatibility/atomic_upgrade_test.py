@@ -1,14 +1,16 @@
 """Atomic writes are refused while a member runs release 0.3.0. Afterwards, that release's kvctl reads their keys.
+Members of release 0.4.0 share atomic writes with new ones.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/compatibility/atomic_upgrade_test.py
 """
+import concurrent.futures
 import json
 import unittest
 import urllib.error
 import urllib.request
 
 from backups import BackupCase, ctl
-from old_release import NEW, V0_3, VersionedCluster, program
+from old_release import NEW, V0_3, V0_4, VersionedCluster, program
 from processes import DONE, FORBIDDEN, LONG, WAIT_S, Node, dump, run, wait_joined, wait_until
 
 SHOP = ("--bucket", "shop")
@@ -62,6 +64,30 @@ class FirstAtomicWrite(BackupCase):
         keys = self.old(node, *SHOP, "scan").decode().split()
         self.assertEqual({key: self.old(node, *SHOP, "get", key) for key in keys},
                          {"order": b"paid", "stock": b"9", "price": b"5"})
+
+
+@unittest.skipUnless(LONG, "for --long")
+class MixedMembers(unittest.TestCase):
+    def test_they_sell_each_ticket_once(self) -> None:
+        cluster = self.enterContext(VersionedCluster([V0_4, NEW, V0_4, NEW], flags=("--partitions", "16")))
+        nodes = cluster.live()
+        wait_joined(nodes[1])
+        ctl(nodes[1], "bucket", "create", "shop", "--conflict", "consistent")
+        ctl(nodes[1], *SHOP, "put", "stock", "21")
+        wait_until(lambda: nodes[1].kvctl(*SHOP, "atomic", "-", stdin=SALE).returncode == DONE, "the first sale")
+
+        def buy(number: int) -> bool:
+            sale = SALE.replace(b"order", b"order%d" % number)
+            answer = nodes[number % 4].kvctl(*SHOP, "--timeout", "30s", "atomic", "-", stdin=sale)
+            if answer.returncode != DONE:
+                self.assertRegex(answer.stderr, b"entry 1: [^;]*; nothing was written$")
+            return answer.returncode == DONE
+
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            self.assertEqual(sum(pool.map(buy, range(40))), 20)
+        for node in nodes:
+            self.assertEqual(ctl(node, *SHOP, "scan").stdout.count(b"order"), 21)
+            wait_until(lambda: node.kvctl("health").returncode == DONE, "health")
 
 
 if __name__ == "__main__":

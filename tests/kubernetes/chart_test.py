@@ -129,6 +129,12 @@ class Rules(unittest.TestCase):
         self.assertEqual(claim["spec"]["resources"]["requests"]["storage"], "7Gi")
         self.assertEqual(claim["metadata"]["annotations"], {"helm.sh/resource-policy": "keep"})
 
+    def test_a_backup_gets_the_chosen_moment(self) -> None:
+        for values, flags in (({}, []), ({"moment": "off"}, ["--moment=off"])):
+            job = render(backup={"enabled": True, **values})["CronJob", "kv-backup"]["spec"]["jobTemplate"]
+            arguments = job["spec"]["template"]["spec"]["containers"][0]["args"]
+            self.assertEqual([each for each in arguments if "moment" in each], flags)
+
     def test_a_stuck_backup_is_stopped(self) -> None:
         # `helm upgrade --reuse-values` from an earlier chart leaves the value unset.
         for values, hours in (({}, 23), ({"deadlineHours": None}, 23), ({"deadlineHours": 500}, 500)):

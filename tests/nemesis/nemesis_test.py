@@ -8,13 +8,13 @@ import tempfile
 import unittest
 from xml.etree import ElementTree
 
-from history import Violation, calls_of
+from history import Call, Violation, calls_of
 from locks_checker import check_locks
 from processes import BIN, LONG, ONCE, ROOT
 from ranges_checker import check_ranges
 from service_checker import check_service
 from sites_checker import as_seen_in, check_sites_agree
-from transfers_checker import ACCOUNTS, check_progress, check_transfers
+from transfers_checker import ACCOUNTS, check_backup, check_progress, check_transfers
 from values_checker import check_values
 from watches_checker import check_watches
 
@@ -39,7 +39,7 @@ class Runs(unittest.TestCase):
         self.assertLessEqual({run.stderr.split()[2], "refused", "p99"}, texts)
         self.assertEqual(os.listdir(self.folder), ["timeline.svg"])
         self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
-        self.assertRegex(run.stdout, r"checked: \d+ transfers and \d+ atomic reads")
+        self.assertRegex(run.stdout, r"checked: \d+ transfers and \d+ atomic reads.*; [1-9]\d* of \d+ backups had")
         self.assertRegex(run.stdout, r"checked: 4 mirrors after \d+ puts and [1-9]\d* deletes")
 
     @unittest.skipUnless(LONG, "for --long")
@@ -401,6 +401,21 @@ class TransfersChecker(PythonChecker):
             [[moved("a", revision=7), balances(100, 100, 5)], balances(90, 110, 7), audited(90, 110, a=1)],
             [moved("a", "unknown"), moved("b", "unknown"), balances(100, 100), audited(90, 110, b=1)],
             [moved("a", "refused"), moved("b", false=True), audited(100, 100)]])
+
+    def test_a_backup_has_the_earlier_transfers_whole_and_no_later_one(self) -> None:
+        def check(calls: list[Call]) -> None:
+            backup, = (call for call in calls if call.asked["verb"] == "audit")
+            check_backup([call for call in calls if call is not backup], backup, backup.answer)
+
+        self.assert_verdicts("transfer", check, wrong=[
+            ("backup sum", [[moved("a"), audited(90, 100, a=1)]]),
+            ("backup ledger", [[moved("a"), audited(90, 110)]]),
+            ("backup ledger", [moved("a"), audited(100, 100)]),
+            ("backup ledger", [moved("a", "refused"), audited(90, 110, a=1)]),
+            ("backup ledger", [audited(90, 110, a=1), moved("a")]),
+        ], right=[
+            [moved("a"), moved("b", "unknown"), audited(90, 110, a=1), moved("c")],
+            [[moved("a", "refused"), moved("b"), audited(90, 110, a=1)]]])
 
     def test_too_few_successes_fail_the_run(self):
         read = balances(100, 100)

@@ -5,8 +5,8 @@ import random
 from typing import Any, Iterable, Sequence, TypeVar
 
 from clients import Load
-from faulty_cluster import FaultyCluster
-from history import Call, History, Violation
+from faulty_cluster import SETTLE_S, FaultyCluster
+from history import Call, Fields, History, Violation
 from locks import LockWorkload
 from locks_checker import check_locks
 from mirrors import MirroredWriters, MirrorPort, read_group
@@ -21,9 +21,10 @@ from service import SERVICE_BUCKETS, SelectingRedisPort, ServiceWorkload
 from service_checker import check_service
 from settings import Settings
 from sites_checker import check_sites_agree, writes_during
+from transfer_backups import TransferBackups
 from transfer_ports import ACCOUNT_BUCKET, LEDGER_BUCKET, HttpTransferPort, NativeTransferPort
 from transfers import TransferWorkload
-from transfers_checker import ACCOUNTS, OPENING_BALANCE, check_progress, check_transfers, has_succeeded
+from transfers_checker import ACCOUNTS, OPENING_BALANCE, check_backup, check_progress, check_transfers, has_succeeded
 from values_checker import check_values, has_written
 from watches import WatchedWriters, Watchers
 from watches_checker import check_watches
@@ -225,6 +226,10 @@ class LocksPart(Part):
 class TransfersPart(Part):
     SECONDS_PER_SUCCESS_MAX = 10  # on average, for the transfers and for the reads of each port
 
+    def __init__(self, history: History, settings: Settings) -> None:
+        super().__init__(history, settings)
+        self._restored: dict[str, Fields] = {}
+
     def buckets(self) -> dict[str, Sequence[str]]:
         return dict.fromkeys((ACCOUNT_BUCKET, LEDGER_BUCKET), ("--conflict", "consistent"))
 
@@ -234,10 +239,15 @@ class TransfersPart(Part):
         ports = opened_in(busy, (NativeTransferPort(cluster, route=number > 0) for number in range(2)))
         ports += opened_in(busy, (HttpTransferPort(cluster, self._chance("transfer", number)) for number in range(2)))
         self._work = self._run(busy, TransferWorkload(ports, self._history, self._settings.seed))
+        self._backups = self._run(busy, TransferBackups(cluster, self._history, self._history.path.parent,
+                                                        self._settings.seconds))
 
     def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
         port, = opened_in(opened, [NativeTransferPort(cluster)])
         wait_until(lambda: self._work.audit(port)["outcome"] == "ok", "the last read of the accounts and the ledger")
+        if not self._settings.old_node:
+            wait_until(lambda: self._backups.back_up(cluster["n1"]), "a backup of one moment", SETTLE_S)
+        self._restored = self._backups.restore_all()
 
     def judge(self, episodes: list[Episode]) -> str:
         calls = self._history.read_calls("transfer")
@@ -248,8 +258,13 @@ class TransfersPart(Part):
         reads = sum(call.is_ok and call.asked["verb"] == "get" for call in calls)
         false = sum(bool(move.answer.get("condition_failed")) for move in moves)
         unknown = sum(move.answer["outcome"] == "unknown" for move in moves)
+        backups = self._history.read_calls("backup")
+        for backup in backups:
+            if restored := self._restored.get(backup.answer.get("backup", "")):
+                check_backup(moves, backup, restored)
         return (f"{sum(map(has_succeeded, moves))} transfers and {reads} atomic reads, with {false} false bounds, "
-                f"{sum(move.is_refused for move in moves)} refusals and {unknown} unknown outcomes")
+                f"{sum(move.is_refused for move in moves)} refusals and {unknown} unknown outcomes; "
+                f"{len(self._restored)} of {len(backups)} backups had a moment and were restored")
 
 
 class ServicePart(Part):

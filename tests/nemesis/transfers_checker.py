@@ -4,10 +4,11 @@ A "move" takes an "amount" from the account "source", gives it to "target", and 
 Its answer has "condition_failed" if the source had too little. Otherwise it has the "revisions" of both accounts,
 unless it is a repetition without results. A "get" reads the "balances" and "revisions" of all accounts atomically.
 An "audit" is the last get. Its answer also has the "ledger", with the count of each key that exists.
+The answer to a call of the type "backup" has the id of its "backup", and tells whether that is of "one_moment".
 """
 import collections
 
-from history import Call, Violation
+from history import Call, Fields, Violation
 
 ACCOUNTS = tuple(f"account:{number}" for number in range(6))
 OPENING_BALANCE = 100
@@ -67,6 +68,22 @@ def check_transfers(calls: list[Call]) -> None:
     if not reads or reads[-1].asked["verb"] != "audit":
         raise Violation("transfer ledger: the ledger could not be read at the end")
     check_ledger([call for call in calls if call.asked["verb"] == "move"], reads[-1])
+
+
+def check_backup(moves: list[Call], backup: Call, restored: Fields) -> None:
+    """`restored` has the "balances" and the "ledger". A move that overlaps the backup may be in it and yet fail."""
+    balances = dict.fromkeys(ACCOUNTS, OPENING_BALANCE)
+    if sum(restored["balances"].values()) != sum(balances.values()):
+        raise Violation(f"backup sum: {backup} has {restored['balances']}")
+    for move in moves:
+        count = restored["ledger"].get(move.asked["key"], 0)
+        is_settled = move.ended < backup.begun and move.answer["outcome"] != "unknown"
+        if count > (move.begun < backup.ended) or (is_settled and count != has_succeeded(move)):
+            raise Violation(f"backup ledger: {backup} has {move} {count} times")
+        balances[move.asked["source"]] -= count * move.asked["amount"]
+        balances[move.asked["target"]] += count * move.asked["amount"]
+    if balances != restored["balances"]:
+        raise Violation(f"backup ledger: {backup} has {restored['balances']}, but its ledger gives {balances}")
 
 
 def check_progress(calls: list[Call], ports: tuple[str, ...], fewest: int) -> None:

@@ -8,7 +8,7 @@ import sys
 import unittest
 from unittest import mock
 
-from support import LONG, ROOT, WAIT_S, Cluster, TestCase, ringkv, wait_until
+from support import LONG, ROOT, WAIT_S, Cluster, Node, TestCase, ringkv, wait_until
 
 SHOP = ROOT / "examples/shop/shop.py"
 sys.path.append(str(SHOP.parent))
@@ -93,6 +93,24 @@ class UnderCrashes(TestCase):
         bought = self.printed_ids(*BUYERS)
         self.assertEqual(self.agreed_orders(db), dict.fromkeys(bought, "sent"))
         self.assertEqual(set(self.printed_ids("worker")), set(bought))
+
+    def test_stock_orders_and_index_agree_in_backups_that_were_made_under_load(self) -> None:
+        self.resources.enter_context(mock.patch.dict(os.environ, XDG_STATE_HOME=str(self.folder)))
+        self.assertEqual(self.start("offer", "offer", "opera", str(self.TICKETS)).wait(WAIT_S), 0)
+        programs = [self.start("worker", "work"), *(self.start_buyer(name, 10 * self.ORDERS_OF_RUN) for name in BUYERS)]
+        bought_before = {}
+        for _ in range(2):
+            self.wait_for_progress()
+            bought = set(self.printed_ids(*BUYERS))
+            bought_before[self.cluster["n1"].json("backup", "create", self.folder / "backups")["id"]] = bought
+        self.wait_for_progress()
+        for program in programs:
+            program.kill()
+
+        for backup, bought in bought_before.items():
+            with Node() as spare, ringkv.connect(spare.address) as db:
+                self.assertEqual(spare.json("restore", self.folder / "backups", backup)["failed"], 0)
+                self.assertLessEqual(bought, set(self.agreed_orders(db)))
 
 
 class Stop(Exception):

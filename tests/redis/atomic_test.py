@@ -1,5 +1,7 @@
 """Commands on several keys of a consistent bucket are atomic. comparison_test.py compares their replies with Redis."""
 import concurrent.futures
+import json
+import threading
 import time
 import unittest
 
@@ -81,6 +83,39 @@ class Atomic(unittest.TestCase):
             self.assertCountEqual(won, [1] + [0] * 5)
             self.assertEqual(self.client.pipeline([["GET", "shared"], ["DEL", "shared", *own]]),
                              [b"%d" % won.index(1), 6])
+
+    def test_a_stream_of_writes_starves_no_command_that_reads_before_it_writes(self) -> None:
+        script = "return redis.call('INCR', KEYS[1]) + 0 * (redis.call('GET', KEYS[2]) or 0)"
+        done = threading.Event()
+
+        def act(client: Connection, number: int) -> None:
+            try:
+                while number > 0 and not done.is_set():
+                    self.assertIsInstance(client.call("INCR", "busy"), int)
+                for turn in range(ROUNDS if number == 0 else 0):
+                    self.assertEqual(client.call("EVAL", script, 2, "count", "busy"), turn + 1)
+                    self.assertEqual(self.transact(client, ["MSETNX", turn, 1], ["EXISTS", "busy"]), [1, 1])
+                    self.assertEqual(client.call("RENAME", turn, "busy"), "OK")
+            finally:
+                done.set()
+
+        self.assertEqual(self.client.call("SET", "busy", 0), "OK")
+        self.race(act)
+
+    @unittest.skipUnless(LONG, "a busy machine may not serve 24 turns within the timeout")
+    def test_scripts_of_24_clients_on_three_nodes_take_turns(self) -> None:
+        script = "return redis.call('INCR', KEYS[1]) + (redis.call('GET', KEYS[2]) or 0)"
+        self.clients = [self.enterContext(Connection(node.resp_port)) for node in self.cluster.live() * 8]
+        self.race(lambda client, _: client.call("SELECT", "db3"))
+        counts = self.race(lambda client, _: [client.call("EVAL", script, 2, "a", "b") for _ in range(10)])
+        self.assertCountEqual(sum(counts, []), range(1, 241))
+
+    def test_a_hash_that_is_too_large_is_named_as_the_cause(self) -> None:
+        line = json.dumps({"key": "wide", "type": "hash", "fields": dict.fromkeys(range(10_001), "v")})
+        self.assertEqual(self.cluster["n1"].kvctl("--bucket", "db3", "load", "-", stdin=line.encode()).returncode, DONE)
+        for command in ["EVAL", "return 1", 2, "a", "wide"], ["RENAME", "wide", "a"], ["MSETNX", "a", 1, "wide", 1]:
+            for reply in self.client.call(*command), self.transact(self.client, command):
+                self.assertRegex(reply, "^ERR key .?wide.? is too large .*10,000 entries")
 
     def test_a_script_that_fails_writes_nothing_and_its_transaction_goes_on(self):
         for failure in "error('late')", "redis.call('GET', 'undeclared')":

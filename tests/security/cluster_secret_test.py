@@ -275,7 +275,8 @@ class Clusters(SecretCase):
 
         succeed(n1.kvctl("bucket", "create", "carts"))
         succeed(n1.kvctl("--bucket", "carts", "put", "cart", "socks"))
-        succeed(n1.kvctl("backup", "create", self.folder / "backups", "--keep", "2", token="backup"))
+        succeed(n1.kvctl("backup", "create", self.folder / "backups", "--keep", "2", "--moment", "require",
+                         token="backup"))
         self.assertIn(f"{len(PAIRS) + 1} keys", succeed(kvctl("backup", "verify", self.folder / "backups")))
         self.assert_refused(n1.kvctl("put", "key1", "other", token="backup"), "write")
         self.assert_refused(n1.kvctl("get", "key1", token="monitor"), "read")

@@ -39,6 +39,12 @@ class Plants(unittest.TestCase):
                 run = kvsim("--sites", "--plant", name, "--seeds", str(SEEDS), "--minutes", "1", "--shrink", "0")
                 self.assertIn(f" breaks {invariant}:", run.stderr)
 
+    def test_runs_with_backups_find_a_wrong_moment(self):
+        for name in ["no-hold", "ignore-intent", "live-slot"]:
+            with self.subTest(plant=name):
+                run = kvsim("--backups", "--plant", name, "--seeds", "50", "--minutes", "0.3", "--faults", "delay")
+                self.assertIn(" breaks I17:", run.stderr)
+
 
 class Switch(unittest.TestCase):
     def test_runs_with_a_cluster_secret_find_a_key_that_is_shared(self):

@@ -56,6 +56,17 @@ TEST(Seeds, ABrokenPromiseIsNamedWithSeedBuildAndTheCommandToRepeat) {
   EXPECT_TRUE(says(found.hashes, "seed 18 ok")) << found.hashes;
 }
 
+TEST(Seeds, RunsWithBackupsNeedEnoughMoments) {
+  const auto with_moments = [](uint64_t moments) {
+    return told({.seeds = 4, .minutes = 1, .backups = true}, [moments](const SimulationSettings&) {
+      return SimulationResult{.sightings = {{std::string(sighting::kMomentBackedUp), moments}}};
+    });
+  };
+  EXPECT_TRUE(with_moments(2).kept);
+  EXPECT_FALSE(with_moments(1).kept);
+  EXPECT_TRUE(says(with_moments(1).remarks, "backed up 4 moments, and need at least 8"));
+}
+
 TEST(Seeds, TheFirstBrokenPromiseIsShrunkToWhatBreaksIt) {
   uint64_t runs = 0;
   const auto simulate = [&](const SimulationSettings& settings) {

@@ -1,5 +1,6 @@
 # Backups, restores and ordinary files: other cluster sizes, faults, damage, and the price for clients.
 # `tools/demo backup speed` only measures the clients' p99 beside a backup. `tools/demo backup fuzz` fuzzes the readers.
+# `tools/demo backup moment` measures what a moment costs: the pause, the longest put, and the disk that the pins keep.
 # shellcheck shell=bash disable=SC2317  # `claim` calls the functions that it is given.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -9,8 +10,8 @@ cd "$(dirname "$0")/../.."
 . tools/lib/suites.sh
 
 case ${1:-} in
-  '' | speed | fuzz) ;;
-  *) echo "tools/demo backup: unknown argument '$1'; there are: speed, fuzz" >&2; exit 2 ;;
+  '' | speed | moment | fuzz) ;;
+  *) echo "tools/demo backup: unknown argument '$1'; there are: speed, moment, fuzz" >&2; exit 2 ;;
 esac
 
 # fuzz NAME
@@ -31,7 +32,7 @@ fi
 
 if [ -z "${RINGKV_BIN:-}" ]; then
   tools/build kvnode kvctl kvbench
-  [ "${1:-}" = speed ] || tools/build test_clients
+  [ -n "${1:-}" ] || tools/build test_clients
 fi
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 scratch=$(mktemp -d)
@@ -76,8 +77,61 @@ claim_speed() {
 
 if [ "${1:-}" = speed ]; then claim_speed; claims_end; fi
 
+# --- the price of a moment
+
+longest_put() { measure max_us --keys "$keys" --workload put --connections 4 --depth 16 --rate 1000 --warm-up 0.5 --duration 3; }
+
+# The measurement covers the cut and the start of the copy. The backup is then killed, so its pins stay for their lease.
+longest_put_beside_backup() {
+  (sleep 1 && exec timeout 3 "$bin/kvctl" backup create "$scratch/backups" --full --moment require >/dev/null) &
+  longest_put && { wait $! || [ $? = 124 ]; }
+}
+
+compacted_mib() { "$bin/kvctl" compact n1 --timeout 2m >/dev/null && echo $(($(total engine.table_bytes n1) >> 20)); }
+
+# wait_for_pins COUNT
+wait_for_pins() {
+  for _ in $(seq 100); do [ "$(total cuts.pins n1)" != "$1" ] || return 0; sleep 0.1; done
+  same "$1" "$(total cuts.pins n1)"
+}
+
+# A dump keeps its cut for as long as nobody reads its output.
+show_pinned_disk() {
+  local rate pinned unpinned
+  "$bin/kvctl" dump --moment 2>"$scratch/said" | { until [ -e "$scratch/stop" ]; do sleep 0.1; done; cat >/dev/null; } &
+  backing_up=$!
+  wait_for_pins 1
+  rate=$(measure ops_per_s --keys "$keys" --workload put --connections 8 --depth 16 --warm-up 0.1 --duration $((2 * seconds)))
+  pinned=$(compacted_mib)
+  wait_for_pins 1
+  stop_backups
+  wait_for_pins 0
+  unpinned=$(compacted_mib)
+  echo "ok after $((2 * seconds)) s with ${rate%.*} puts a second over $keys keys of 100 bytes, a node's pin keeps $((pinned - unpinned)) MiB:" \
+    "its compacted tables have $pinned MiB with it, and $unpinned MiB without"
+}
+
+claim_moment() {
+  local held_us holds pause_us
+  keys=${RINGKV_DEMO_KEYS:-1000000}
+  three_nodes "$dir" "${RINGKV_DEMO_PORT:-23400}"
+  eval "$(tools/cluster env --dir "$dir")"
+  "$bin/kvbench" --keys "$keys" --workload get --connections 8 --depth 64 --duration 1 >/dev/null
+  show_pinned_disk
+  settle "$dir"
+  held_us=$(total cuts.held_us n1 n2 n3) holds=$(total cuts.holds n1 n2 n3)
+  compare 3 longest_put longest_put_beside_backup || return 0
+  held_us=$(($(total cuts.held_us n1 n2 n3) - held_us)) holds=$(($(total cuts.holds n1 n2 n3) - holds))
+  pause_us=$((held_us / holds))
+  target "a member pauses its commits for $pause_us us, and less than 50 ms is wanted (the mean of $holds holds)" [ "$pause_us" -lt 50000 ]
+  echo "ok at 1,000 puts a second, the longest takes $measured us while a backup begins, and $base us without one (the median of $ratios)"
+}
+
+if [ "${1:-}" = moment ]; then claim_moment; claims_end; fi
+
 # --- behaviour
 
+claim "backups and dumps under transfers have the right sum, also with a dead node" suite backup/moment_test.py -k right_sum
 claim "the quickstart's data and every kind of key go from 5 nodes into 1, and into 3 with other partitions; dumps and digests are equal" \
   suite backup/cluster_test.py OtherShapes
 claim "a backup under load, with a node killed and another joining, has every write that was acknowledged before it began" \
@@ -94,6 +148,7 @@ claim "verify names a flipped bit, a cut file and a missing parent, and restore 
 claim "verify refuses wrong lines, and a manifest that names a file outside its folder" suite backup/directory_test.py Verifying
 claim "files written by Python's csv module load exactly, in each dialect and encoding" suite files/table_test.py Dialects
 claim_speed
+echo "not run: the price of a moment with a million keys; tools/demo backup moment measures it"
 echo "not run: the fuzzers of lines, CSV and manifests need a build with clang; tools/demo backup fuzz runs them"
 
 claims_end

@@ -23,6 +23,8 @@ void print_backup_warnings(const BackupInfo& backup) {
   for (const std::string& warning : backup.warnings) complain("warning: " + escaped(warning));
 }
 
+std::string moment_remark(const BackupInfo& backup) { return backup.one_moment ? "" : " (no moment)"; }
+
 std::string created_text(const BackupReport& report) {
   const BackupInfo& backup = report.backup;
   std::string text = "backup " + backup.id + (backup.degraded ? " (degraded)" : "") + ": ";
@@ -30,7 +32,8 @@ std::string created_text(const BackupReport& report) {
               ? "full, " + counted(backup.keys, "key")
               : "incremental, " + counted(backup.keys, "key") + " (" + std::to_string(backup.keys_written) +
                     " new or changed, " + std::to_string(backup.keys_gone) + " gone)";
-  return text + ", " + human_bytes(backup.bytes_written) + " written";
+  text += ", " + human_bytes(backup.bytes_written) + " written" + moment_remark(backup);
+  return backup.completes.empty() ? text : text + ", completes " + backup.completes;
 }
 
 std::string pruned_text(const PruneReport& report) {
@@ -56,12 +59,16 @@ Row backup_row(const BackupInfo& backup) {
           time(backup.ended_at_ms),
           std::to_string(backup.keys),
           human_bytes(backup.bytes_written),
-          !backup.damage.empty() ? "damaged" : (backup.degraded ? "degraded" : "complete")};
+          !backup.damage.empty() ? "damaged"
+                                 : (backup.degraded ? "degraded" : "complete") + moment_remark(backup)};
 }
 
 // `snapshot` is empty without --upload.
 int report_creation(const Target& target, const BackupReport& report, const std::string& snapshot) {
-  if (report.resumed) complain("continued the interrupted backup " + report.backup.id);
+  const std::string& first_id = report.backup.completes.empty() || !report.backup.one_moment
+                                    ? report.backup.id
+                                    : report.backup.completes;
+  if (report.resumed) complain("continued the interrupted backup " + first_id);
   print_backup_warnings(report.backup);
   if (snapshot.empty()) {
     line_out(target.json ? to_json(report) : created_text(report));

@@ -60,6 +60,8 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "Clients also use registers, counters and leases in a consistent bucket");
   app.add_flag("--atomic", flags.atomic,
                "Clients also read and write several keys atomically. It includes --consistent");
+  app.add_flag("--backups", flags.backups,
+               "A client also makes full and incremental backups of one moment. It includes --atomic");
   CLI::Option* sites = app.add_flag(
       "--sites", flags.sites,
       "The ring has several sites, which are cut off, join, leave and die. Requests are local or global. "
@@ -166,8 +168,9 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .long_links = flags.long_links,
                               .ordered = flags.ordered || flags.mirrors,
                               .mirrors = flags.mirrors,
-                              .consistent = flags.consistent || flags.atomic,
-                              .atomic = flags.atomic,
+                              .consistent = flags.consistent || flags.atomic || flags.backups,
+                              .atomic = flags.atomic || flags.backups,
+                              .backups = flags.backups,
                               .sites = flags.sites,
                               .layout = flags.layout};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
@@ -187,6 +190,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.mirrors) command += " --mirrors";
   if (flags.consistent) command += " --consistent";
   if (flags.atomic) command += " --atomic";
+  if (flags.backups) command += " --backups";
   if (flags.sites) command += " --sites";
   if (!flags.layout.empty()) command += cat(" --layout ", flags.layout);
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);

@@ -26,6 +26,7 @@ struct SeedFlags {
   bool mirrors = false;
   bool consistent = false;
   bool atomic = false;
+  bool backups = false;
   bool sites = false;
   std::string layout;
   uint32_t jobs = 1;

@@ -18,11 +18,19 @@ constexpr uint64_t kTwiceEach = 100;
 constexpr std::string_view kDeterminism = "determinism";
 // What so long a run doesn't meet it can't be broken by.
 constexpr double kLongMinutes = 1000;
+// Faults may prevent all backups of a single run, but not those of several.
+constexpr uint64_t kSeedsForMoments = 4;
+constexpr double kMomentsPerMinuteMin = 2;
 
 double seconds_of(Duration duration) { return static_cast<double>(duration.count()) / 1e6; }
 
 // Of all threads.
 double cpu_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
+
+uint64_t moments_in(const SimulationResult& result) {
+  const auto moments = result.sightings.find(sighting::kMomentBackedUp);
+  return moments == result.sightings.end() ? 0 : moments->second;
+}
 
 std::string text_of(const SimulationResult& result) {
   const uint64_t percent = result.operations == 0 ? 0 : 100 * result.ok / result.operations;
@@ -35,7 +43,8 @@ std::string text_of(const SimulationResult& result) {
                                  : cat("; ", commits->second, " atomic writes committed");
   return cat(result.operations, " operations (", percent, " % ok, ", result.unknown, " unknown) in ",
              result.lives, " lives and ", result.rings, " rings with ", result.power_cuts, " power cuts, ",
-             result.events, " events", updates, atomic);
+             result.events, " events", updates, atomic,
+             moments_in(result) == 0 ? "" : cat("; ", moments_in(result), " moments backed up"));
 }
 
 // "    12.345 s  kill:n3:1".
@@ -74,7 +83,7 @@ bool Seeds::run() {
   }
   for (std::thread& thread : threads) thread.join();
   report_sum(cpu_seconds() - begun);
-  return met_everything() && kept;
+  return met_everything() && kept && has_enough_moments();
 }
 
 void Seeds::work() {
@@ -180,8 +189,19 @@ bool Seeds::met_everything() const {
   return all;
 }
 
+bool Seeds::has_enough_moments() const {
+  if (!flags_.backups || flags_.seeds < kSeedsForMoments || flags_.nodes == 1) return true;
+  const auto wanted =
+      static_cast<uint64_t>(kMomentsPerMinuteMin * static_cast<double>(flags_.seeds) * flags_.minutes);
+  if (moments_in(sum_) >= wanted) return true;
+  output_.remarks << flags_.program << ": these runs backed up " << moments_in(sum_)
+                  << " moments, and need at least " << wanted << std::endl;
+  return false;
+}
+
 // A loss is accepted for what is healed; a core may always be found; none is overloaded, or meets a twin.
 bool Seeds::is_of_mode(std::string_view what) const {
+  if (what.starts_with("backups: ")) return settings_.backups && what != sighting::kShopExcused;
   if (settings_.sites || what.starts_with("sites: ")) return settings_.sites && what.starts_with("sites: ");
   if (what.starts_with("ordered: ")) return settings_.ordered;
   if (what.starts_with("mirrors: ")) return settings_.mirrors;

@@ -38,6 +38,7 @@ class Seeds {
   void shrink(uint64_t seed, const SimulationResult& failed) const;
   void report_sum(double cpu_seconds) const;
   bool met_everything() const;
+  bool has_enough_moments() const;
   bool is_of_mode(std::string_view what) const;
 
   const SeedFlags& flags_;

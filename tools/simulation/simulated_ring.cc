@@ -101,6 +101,11 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings.mode == Mode::kLiveness) faults_.overload = 0;
   // A process with tiny bounds could not pass all the last reads over long links in time.
   if (settings.long_links) faults_.overload = 0;
+  // A cut needs a majority of every partition at once, which the usual rates of faults seldom leave.
+  if (settings.backups && settings.seed % 4 != 0) {
+    faults_ = rarer(faults_, 4 * static_cast<int64_t>(settings.seed % 4));
+    faults_.members = settings_.faults.members / 4;
+  }
   common_.partitions = kPartitions[random_.below(std::size(kPartitions))];
   if (random_.one_in(kManyPartitionsOneIn)) common_.partitions = kManyPartitions;
   if (random_.one_in(kHashedOneIn)) common_.placer = PlacerKind::kHashed;
@@ -399,6 +404,7 @@ void SimulatedRing::add_registers() {
   registers_ = std::make_unique<RegisterRun>(
       RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_}, std::move(settings));
   if (settings_.atomic) registers_->add_atomic_writes();
+  if (settings_.backups) registers_->add_backups();
 }
 
 void SimulatedRing::watch_frames() {

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "tools/simulation/ageing.h"
+#include "tools/simulation/consistent/backups/backup_run.h"
 #include "tools/simulation/core_progress.h"
 #include "tools/simulation/peace.h"
 #include "tools/simulation/simulated_ring.h"
@@ -42,6 +43,16 @@ void pass_with_user(SimulatedRing& ring, Duration duration) {
   ring.user_load()->stop();
 }
 
+void end_backups(SimulatedRing& ring, Mode mode) {
+  BackupRun& backups = *ring.registers()->backups();
+  const auto pass = [&ring](Duration duration) {
+    ring.pass(duration);
+    return !ring.violation();
+  };
+  if (mode == Mode::kSafety && ring.gone().empty()) ring.note(backups.demand_backup(pass));
+  ring.note(backups.outlast_pins(pass));
+}
+
 }  // namespace
 
 SimulationResult simulate(const SimulationSettings& settings) {
@@ -67,6 +78,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
     Peace(ring).demand();
   }
   if (ageing) ageing->demand_short_floors();
+  if (!ring.violation() && settings.backups) end_backups(ring, settings.mode);
   if (!ring.violation() && ring.update_load() != nullptr)
     ring.note(ring.update_load()->verdict(*ring.facts().stamps));
   if (!ring.violation() && ring.registers() != nullptr) ring.note(ring.registers()->verdict());

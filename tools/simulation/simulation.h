@@ -41,6 +41,7 @@ struct SimulationSettings {
   bool mirrors = false;     // They also mirror its groups. It needs `ordered`.
   bool consistent = false;  // Clients also use a consistent bucket (consistent/register_run.h).
   bool atomic = false;      // They also write atomically (consistent/atomic_shop.h). It needs `consistent`.
+  bool backups = false;     // They also back up moments (consistent/backups/). It needs `atomic`.
   bool sites =
       false;  // The layout then decides the number of nodes (sites/site_layout.h). Clients also update.
   std::string layout = {};  // the copies in each site; if it is empty, the seed chooses

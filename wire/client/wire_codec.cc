@@ -195,6 +195,8 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_allow_ordered(scan.exported->allow_ordered);
   range.set_first_key(scan.exported->first_key);
   range.set_knows_consistent_buckets(scan.exported->knows_consistent_buckets);
+  range.set_cut(scan.exported->cut);
+  range.set_keeper(scan.exported->keeper);
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
@@ -207,7 +209,8 @@ ClientScan body_from(const wire::Scan& message) {
   if (message.has_exported()) {
     const wire::ExportRange& range = message.exported();
     scan.exported = ExportRange{range.first_token(),   range.last_token(), range.all_acknowledged(),
-                                range.allow_ordered(), range.first_key(),  range.knows_consistent_buckets()};
+                                range.allow_ordered(), range.first_key(),  range.knows_consistent_buckets(),
+                                range.cut(),           range.keeper()};
   }
   scan.from = message.from();
   scan.until = message.until();
@@ -258,6 +261,20 @@ void fill(const ClientSurvey& survey, wire::ClientRequest& request) {
 
 ClientSurvey body_from(const wire::AskSurvey& message, const std::string& node) {
   return {node, message.bucket(), message.all_buckets(), message.digests(), message.finished_backup_ms()};
+}
+
+void fill(const ClientCut& cut, wire::ClientRequest& request) {
+  request.mutable_routing();
+  request.mutable_cut()->set_action(static_cast<uint32_t>(cut.action));
+  request.mutable_cut()->set_node(cut.node);
+  request.mutable_cut()->set_id(cut.id);
+}
+
+Result<ClientRequest::Body> body_from(const wire::AskCut& message) {
+  if (message.action() > static_cast<uint32_t>(ClientCut::Action::kDrop))
+    return invalid_argument("a request about a cut that this version doesn't know");
+  return ClientRequest::Body(
+      ClientCut{static_cast<ClientCut::Action>(message.action()), message.node(), message.id()});
 }
 
 void fill(const ClientHotKeys& hot, wire::ClientRequest& request) {
@@ -503,6 +520,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_plan_with_sites()) return body_from(request.plan_with_sites());
   if (request.has_rename_site())
     return Body(ClientRenameSite{request.rename_site().name(), request.rename_site().new_name()});
+  if (request.has_cut()) return body_from(request.cut());
   if (request.has_routing())
     return Body(ClientRouting{request.routing().site(), request.routing().site_name()});
   if (request.has_fault()) return body_from(request.fault());

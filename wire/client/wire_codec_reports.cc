@@ -86,6 +86,7 @@ void fill_report(const ClientReply::Body& report, wire::ClientReply& reply) {
   if (const auto* body = get_body_if<HotKeyReport>(&report)) return reply.set_hot_keys(encode_report(*body));
   if (const auto* body = get_body_if<SlowReport>(&report))
     return reply.set_slow_requests(encode_report(*body));
+  if (const auto* body = get_body_if<CutReport>(&report)) return reply.set_cut(encode_report(*body));
   CHECK(!"this kind of reply has no encoding");
 }
 
@@ -106,6 +107,7 @@ Result<ClientReply::Body> report_from(const wire::ClientReply& reply) {
   if (reply.has_survey()) return decode_report<Survey>(reply.survey());
   if (reply.has_hot_keys()) return decode_report<HotKeyReport>(reply.hot_keys());
   if (reply.has_slow_requests()) return decode_report<SlowReport>(reply.slow_requests());
+  if (reply.has_cut()) return decode_report<CutReport>(reply.cut());
   if (reply.has_force()) return decode_report<ForceReport>(reply.force());
   if (reply.has_security()) return decode_report<SecurityReport>(reply.security());
   return ClientReply::Body(std::monostate());

@@ -36,6 +36,8 @@ class HintPut;
 class JoinAnswer;
 class JoinRequest;
 class PeerState;
+class PinReply;
+class PinRequest;
 class Prepare;
 class Probe;
 class ProbeAck;
@@ -183,6 +185,8 @@ RINGKV_PEER_MESSAGE(RegisterAccept);
 RINGKV_PEER_MESSAGE(RegisterVote);
 RINGKV_PEER_MESSAGE(RegisterRead);
 RINGKV_PEER_MESSAGE(RegisterReadReply);
+RINGKV_PEER_MESSAGE(PinRequest);
+RINGKV_PEER_MESSAGE(PinReply);
 
 #undef RINGKV_PEER_MESSAGE
 
@@ -210,5 +214,6 @@ Status append_values(const RetiredBatches& retired, WireCodec&, std::string& out
 Status append_values(const RegisterPromise& promise, WireCodec&, std::string& out);
 Status append_values(const RegisterAccept& accept, WireCodec&, std::string& out);
 Status append_values(const RegisterReadReply& reply, WireCodec&, std::string& out);
+Status append_values(const PinReply& reply, WireCodec&, std::string& out);
 
 }  // namespace ringkv

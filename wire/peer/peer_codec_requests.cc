@@ -8,6 +8,7 @@
 #include "storage/record/record_codec.h"
 #include "wire/peer/peer_codec.h"
 #include "wire/peer/peer_codec_bodies.h"
+#include "wire/peer/peer_codec_frames.h"
 #include "wire/peer/peer_codec_packed.h"
 #include "wire/peer/peer_wire.pb.h"
 
@@ -199,6 +200,7 @@ void fill(const ReplicaScan& scan, peer_wire::ReplicaScan& body) {
   body.set_lower(scan.bounds.lower);
   body.set_upper(scan.bounds.upper);
   body.set_reverse(scan.bounds.reverse);
+  body.set_cut(scan.cut);
 }
 
 ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
@@ -213,6 +215,7 @@ ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
   scan.with_floors = body.with_floors();
   scan.may_skip_audit = body.may_skip_audit();
   scan.bounds = {body.lower(), body.upper(), body.reverse()};
+  scan.cut = body.cut();
   return scan;
 }
 
@@ -225,6 +228,7 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   }
   body.set_last(reply.last);
   body.set_at_end(reply.at_end);
+  body.set_cut(reply.cut);
   body.set_unaudited(reply.unaudited);
   if (reply.floors.empty()) return;
   ByteWriter writer(*body.mutable_floors());
@@ -249,6 +253,7 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   reply.status = status_from(body, in);
   reply.last = body.last();
   reply.at_end = body.at_end();
+  reply.cut = body.cut();
   reply.unaudited = body.unaudited();
   ByteReader floors(body.floors());
   if (!floors.at_end()) reply.closed = unpack_actors(floors);
@@ -306,6 +311,9 @@ Status append_values(const ForwardedReply& forwarded, WireCodec& client_codec, s
   client_codec.encode(reply, 0, out);
   const size_t bytes = out.size() - start;
   if (bytes <= kFrameBytesMax) return {};
+  // Only a release that can read a reply in parts forwards an export.
+  if (std::holds_alternative<EncodedExport>(reply.body) && bytes < kPeerMessageBytesMax - kPeerBodyBytesMax)
+    return {};
   out.resize(start);
   const Status too_much = too_large(cat("the answer has ", bytes, " bytes, and at most ", kFrameBytesMax,
                                         " can be forwarded by another node: ask a node that holds the key"));
@@ -315,9 +323,16 @@ Status append_values(const ForwardedReply& forwarded, WireCodec& client_codec, s
 
 ForwardedReply from_body(const peer_wire::ForwardedReply& body, PeerIncoming& in) {
   ForwardedReply forwarded;
+  std::string earlier_values;
+  while (in.peek_values().size() > kFrameBytesMax) {
+    const Result<std::optional<Frame>> part = read_frame(in.peek_values(), kFrameBytesMax);
+    if (!part.ok() || !*part || (*part)->type != FrameType::kClientReplyValues) break;
+    earlier_values += (*part)->values;
+    in.take_values((*part)->bytes);
+  }
   const std::optional<Frame> frame = embedded_frame(in);
   if (!frame) return forwarded;
-  Result<ClientReply> reply = in.client_codec().decode_client_reply(*frame);
+  Result<ClientReply> reply = in.client_codec().decode_client_reply(*frame, earlier_values);
   if (!reply.ok()) return in.fail(reply.status().message()), forwarded;
   in.drop_values();
   forwarded.reply = std::move(*reply);

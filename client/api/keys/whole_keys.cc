@@ -18,20 +18,24 @@ namespace {
 ClientRequest export_request(const ExportOptions& options) {
   return {ClientScan{options.bucket, options.prefix, options.after, options.limit, options.values,
                      ExportRange{options.first_token, options.last_token, options.all_acknowledged,
-                                 options.allow_ordered, options.first_key}},
+                                 options.allow_ordered, options.first_key, true, options.cut.number,
+                                 options.cut.keeper}},
           timeout_from(options.timeout)};
 }
 
 // A node applies `first_key` only to an ordered bucket, and older releases don't know it.
-Result<ExportPage> export_page_from(ClientReply reply, uint64_t first_token, const std::string& first_key) {
+Result<ExportPage> export_page_from(ClientReply reply, const ExportOptions& options) {
   if (std::holds_alternative<ScanPage>(reply.body))
     return invalid_argument("the node runs release 0.1.0, which can't export keys; upgrade it first");
   const Result<EncodedExport> encoded = result_from<EncodedExport>(std::move(reply));
   if (!encoded.ok()) return encoded.status();
+  if (encoded->cut != options.cut.number)
+    return unavailable("the node runs a release before 0.5.0, which can't read one moment");
   Result<ExportPage> page = decode_export_page(encoded->bytes);
   if (!page.ok()) return page;
+  page->partitions_with_intents = encoded->partitions_with_intents;
   std::erase_if(page->keys, [&](const ExportedKey& exported) {
-    return exported.token == first_token && exported.whole.key < first_key;
+    return exported.token == options.first_token && exported.whole.key < options.first_key;
   });
   return page;
 }
@@ -63,13 +67,13 @@ struct WholeKeys::ImportRun {
 Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
   return export_page_from(
       await_reply(store_, [&](auto done) { store_.submit(export_request(options), std::move(done)); }),
-      options.first_token, options.first_key);
+      options);
 }
 
 void WholeKeys::export_page(const ExportOptions& options, Store::Callback<ExportPage> done) {
-  store_.submit(export_request(options),
-                [done = std::move(done), token = options.first_token, key = options.first_key](
-                    ClientReply reply) { done(export_page_from(std::move(reply), token, key)); });
+  store_.submit(export_request(options), [done = std::move(done), options](ClientReply reply) {
+    done(export_page_from(std::move(reply), options));
+  });
 }
 
 Result<PutReceipt> WholeKeys::import_key(WholeKey whole, const ImportOptions& options) {

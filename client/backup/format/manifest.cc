@@ -46,6 +46,10 @@ std::string text_field(const ParsedJson& object, const std::string& name) {
   return field_of(object, name, ParsedJson::value_t::string).get<std::string>();
 }
 
+bool optional_flag(const ParsedJson& object, const std::string& name) {
+  return object.contains(name) && field_of(object, name, ParsedJson::value_t::boolean).get<bool>();
+}
+
 const ParsedJson& list_field(const ParsedJson& object, std::string_view name) {
   return field_of(object, name, ParsedJson::value_t::array);
 }
@@ -190,8 +194,10 @@ Manifest manifest_from(const ParsedJson& json) {
   const size_t partitions = manifest.partition_digests.size();
   require(partitions == 0 || (std::has_single_bit(partitions) && partitions <= kPartitionsMax),
           "partition_digests");
-  manifest.digests_confirmed = json.contains("digests_confirmed") &&
-                               field_of(json, "digests_confirmed", ParsedJson::value_t::boolean).get<bool>();
+  manifest.digests_confirmed = optional_flag(json, "digests_confirmed");
+  manifest.one_moment = optional_flag(json, "one_moment");
+  if (json.contains("completes")) manifest.completes = text_field(json, "completes");
+  require(manifest.completes.empty() || is_backup_id(manifest.completes), "completes");
   return manifest;
 }
 
@@ -219,6 +225,8 @@ std::string encode_manifest(const Manifest& manifest) {
   if (manifest.bucket) json["bucket"] = *manifest.bucket;
   json["started_at_ms"] = manifest.started_at_ms;
   json["ended_at_ms"] = manifest.ended_at_ms;
+  json["one_moment"] = manifest.one_moment;
+  if (!manifest.completes.empty()) json["completes"] = manifest.completes;
   json["degraded"] = manifest.degraded;
   json["warnings"] = manifest.warnings;
   json["content_digest"] = content_digest_of(manifest);
@@ -262,7 +270,9 @@ BackupInfo info_of(const Manifest& manifest) {
                   .bytes_written = manifest.bytes,
                   .content_digest = content_digest_of(manifest),
                   .degraded = manifest.degraded,
-                  .warnings = manifest.warnings};
+                  .warnings = manifest.warnings,
+                  .one_moment = manifest.one_moment,
+                  .completes = manifest.completes};
   for (const auto& [index, slice] : manifest.slices) {
     info.keys += slice.state.keys;
     if (!slice.file) continue;

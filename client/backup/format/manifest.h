@@ -71,6 +71,8 @@ struct Manifest {
   std::vector<std::optional<std::string>> partition_digests = {};
   // Releases up to 0.4.0 don't set this. Their backups can hold keys that the digests don't cover.
   bool digests_confirmed = false;
+  bool one_moment = false;  // never in a checkpoint
+  std::string completes = {};
 
   // These describe the manifest's own file, and aren't stored in it.
   std::string sha256 = {};

@@ -11,7 +11,6 @@
 #include "node/doors/resp/resp_errors.h"
 #include "node/doors/resp/resp_random.h"
 #include "node/doors/resp/scripts/program_codec.h"
-#include "node/doors/resp/scripts/resp_programs.h"
 #include "node/doors/resp/scripts/script_commands.h"
 
 namespace ringkv {
@@ -86,9 +85,10 @@ Status KeyBatch::plan_operations(Command& command) {
 
 Status KeyBatch::plan_script(Command& command, RespSession& session) {
   RespCall& call = command.call;
-  if (const std::string error = resp_prepare_script(call, session); !error.empty()) {
-    if (error == resp_error(scripts_are_over_budget())) return scripts_are_over_budget();
-    RespWriter(command.early_reply, session.version).error(error);
+  const Result<ScriptMistake> mistake = resp_prepare_script(call, session);
+  if (!mistake.ok()) return mistake.status();
+  if (const ScriptMistake& error = *mistake) {
+    RespWriter(command.early_reply, session.version).error(*error);
     return {};
   }
   if (std::get<RespScript>(call.command->action).is_by_digest)

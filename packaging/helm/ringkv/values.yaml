@@ -47,6 +47,8 @@ backup:
   enabled: false
   schedule: "0 3 * * *"
   keep: 14
+  # Whether a backup must be of one moment: "prefer" (also if empty), "require" or "off". Keep the quotes.
+  moment: ""
   # A backup that has not finished after this time is stopped, so that the next one can start.
   deadlineHours: 23
   # A restic repository that also gets each backup, such as s3:https://HOST/BUCKET/PATH.

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/arrival.h"
 #include "storage/record/storage_key.h"
@@ -127,6 +128,20 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
             "the scan that gave it"));
   }
   return question;
+}
+
+ScanRequest::Question slot_question(const ScanRequest::Question& exported, std::string_view slot,
+                                    const RingView& view) {
+  const Place place = view.place(kSlotBucket, slot);
+  return {.bucket = std::string(kSlotBucket),
+          .limit = 1,
+          .values = true,
+          .conflict = Conflict::kLastWriterWins,
+          .deadline = exported.deadline,
+          .retired = exported.retired,
+          .group = place.token,
+          .bounds = {place.storage_key, place.storage_key + '\0'},
+          .cut = planted(Plant::kLiveSlot) ? nullptr : exported.cut};
 }
 
 }  // namespace ringkv

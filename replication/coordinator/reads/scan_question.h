@@ -18,4 +18,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
 Status check_reads_one_group(const BucketDescription& bucket, std::string_view prefix,
                              std::string_view options);
 
+// Returns the scan that reads one slot of atomic writes for this export of a cut.
+ScanRequest::Question slot_question(const ScanRequest::Question& exported, std::string_view slot,
+                                    const RingView& view);
+
 }  // namespace ringkv

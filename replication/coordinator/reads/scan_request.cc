@@ -74,6 +74,7 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
   for (const NodeId owner : view.owners_of(partition)) {
     const bool failed = std::any_of(failed_.begin(), failed_.end(),
                                     [owner](const Failure& failure) { return failure.node == owner; });
+    if (question_.cut && !question_.cut->has_copy(owner, partition)) continue;
     if (!failed && view.is_reachable(owner)) usable.push_back(owner);
   }
   std::stable_sort(usable.begin(), usable.end(), [&](NodeId a, NodeId b) {
@@ -82,12 +83,18 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
     };
     return rank(a) < rank(b);
   });
-  return scan_owners(view, partition,
-                     {.bucket = view.ring().description().find_stored_bucket(question_.bucket),
-                      .scope = question_.scope,
-                      .all_acknowledged = question_.exported && question_.exported->all_acknowledged,
-                      .needs_majority = question_.lists_cursors},
-                     usable);
+  if (planted(Plant::kReadMinority) && question_.cut && !usable.empty()) return {{usable.front()}, 1};
+  ScanDemand demand{.bucket = view.ring().description().find_stored_bucket(question_.bucket),
+                    .scope = question_.scope,
+                    .all_acknowledged = question_.exported && question_.exported->all_acknowledged,
+                    .needs_majority = question_.lists_cursors || question_.cut};
+  ScanOwners owners = scan_owners(view, partition, demand, usable);
+  if (owners.suffice() || !question_.cut || demand.bucket == nullptr) return owners;
+  // A cut has only a majority for certain, and one bucket's larger r must not lose it for all buckets.
+  BucketDescription by_majority = *demand.bucket;
+  by_majority.read_quorum = 0;
+  demand.bucket = &by_majority;
+  return scan_owners(view, partition, demand, usable);
 }
 
 size_t ScanRequest::owners_asked(Partition partition) const {
@@ -122,6 +129,13 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
     return {};
   }
   const std::vector<NodeId> owners = view.owners_of(partition, question_.scope.site);
+  const auto has_pinned = [&](NodeId owner) { return question_.cut->has_copy(owner, partition); };
+  if (question_.cut && std::count_if(owners.begin(), owners.end(), has_pinned) < found.needed) {
+    return unavailable(cat("partition ", partition, ": fewer than ", found.needed, " of its owners ",
+                           view.names_of(owners),
+                           " still have the moment; a restart or a full disk loses it"))
+        .with_reason(StatusReason::kCutLost);
+  }
   OwnerFailures failures;
   failures.add(view, owners);
   for (const Failure& failure : failed_) {
@@ -148,7 +162,8 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
                 .records_max = static_cast<uint32_t>(records_wanted()),
                 .values = question_.values,
                 .deadline = question_.deadline,
-                .bounds = question_.bounds};
+                .bounds = question_.bounds,
+                .cut = question_.cut ? question_.cut->id() : 0};
   return part;
 }
 
@@ -198,6 +213,10 @@ bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
 bool ScanRequest::on_reply(ReplicaScanReply reply) {
   const Part* part = find(reply.replica);
   if (part == nullptr || part->reply || reply.status.code() == StatusCode::kStaleEpoch) return false;
+  if (question_.cut && reply.cut != question_.cut->id() && !planted(Plant::kNoEcho)) {
+    question_.cut->on_pin_lost(reply.replica);
+    return true;
+  }
   if (!reply.status.ok()) {
     failed_.push_back({reply.replica, reply.status.message()});
     return true;
@@ -269,6 +288,7 @@ std::vector<std::string> ScanRequest::begin_gets() {
   if (question_.conflict != Conflict::kLastWriterWins || question_.lists_cursors ||
       planted(Plant::kScanPastIntent))
     return {};
+  if (question_.cut) return begin_slot_reads();
   const std::string horizon = this->horizon();
   std::set<std::string_view> locked;
   uint64_t bytes = 0;  // A get fetches the value, even if the scan doesn't.
@@ -295,6 +315,28 @@ void ScanRequest::on_get(size_t position, Record chosen) {
   got_.emplace(std::move(awaited_gets_.extract(position).mapped()), std::move(chosen));
 }
 
+std::vector<std::string> ScanRequest::begin_slot_reads() {
+  std::set<std::string> slots;
+  for (const Part& part : parts_) {
+    for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
+      if (slots.size() >= kGetsMax || is_past_range(entry.storage_key)) break;
+      if (!encodes_intent(*entry.record)) continue;
+      const Result<Record> record = decode_record(*entry.record);
+      if (!record.ok()) continue;  // finish_round() reports it.
+      for (const Version& version : record->versions) {
+        if (std::optional<std::string> slot = question_.cut->unread_slot(version)) slots.insert(*slot);
+      }
+    }
+  }
+  for (const std::string& slot : slots) awaited_gets_.emplace(awaited_gets_.size(), slot);
+  return {slots.begin(), slots.end()};
+}
+
+void ScanRequest::on_slot(size_t position, const ScanPage& slot) {
+  question_.cut->on_slot_read(std::move(awaited_gets_.extract(position).mapped()),
+                              slot.entries.empty() ? "" : slot.entries.front().values.front());
+}
+
 Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon,
                                                       const RingView& view) const {
   Copies copies(InScanOrder{&question_.bounds});
@@ -315,8 +357,15 @@ Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon
   return copies;
 }
 
+bool ScanRequest::has_pinned_intent(const std::vector<Copy>& copies) const {
+  return question_.cut && std::any_of(copies.begin(), copies.end(), [](const Copy& copy) {
+           return std::any_of(copy.record.versions.begin(), copy.record.versions.end(), has_intent);
+         });
+}
+
 // Where none of them is live nothing can come to be.
 bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const {
+  if (has_pinned_intent(copies)) return !are_equal(partition, copies);
   if (copies.front().is_from_get || std::none_of(copies.begin(), copies.end(), [&](const Copy& copy) {
         return copy.record.has_live_value(now_ms);
       }))
@@ -366,6 +415,16 @@ Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) cons
   return merged(pointers_to(replies_of(partition, std::move(copies))));
 }
 
+Record ScanRequest::chosen(Partition partition, std::vector<Copy> copies, uint64_t now_ms) const {
+  if (!differ(partition, copies, now_ms)) return std::move(copies.front().record);
+  if (planted(Plant::kSkipLoneVersion) && question_.cut && question_.conflict == Conflict::kLastWriterWins) {
+    if (copies.size() == 1) return {};
+    return copies[copies[0].record.context.highest_time < copies[1].record.context.highest_time ? 0 : 1]
+        .record;
+  }
+  return resolved(partition, std::move(copies));
+}
+
 // Most differences in a busy group are writes under way, which no floor covers yet.
 bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const {
   const auto is_unaudited = [](const Part& part) { return part.reply->unaudited; };
@@ -384,6 +443,7 @@ bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t
 }
 
 Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
+  if (question_.cut && !planted(Plant::kExpireByReader)) now_ms = question_.cut->moment_ms();
   const std::string horizon = this->horizon();
   Result<Copies> found = copies_up_to(horizon, view);
   if (!found.ok()) return found.status();
@@ -448,9 +508,10 @@ Status ScanRequest::take(Copies found, const std::string& horizon, const RingVie
       continue;
     }
     const Partition partition = partition_at(storage_key, view);
-    Record record = differ(partition, copies, now_ms) ? resolved(partition, std::move(copies))
-                                                      : std::move(copies.front().record);
+    if (has_pinned_intent(copies)) with_intents_.insert(partition);
+    Record record = chosen(partition, std::move(copies), now_ms);
     if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
+    if (question_.cut && !record.versions.empty()) question_.cut->settle(record.versions.front());
     if (Status status = add(storage_key, std::move(record), now_ms); !status.ok()) return status;
     position_ = storage_key;
   }
@@ -520,6 +581,8 @@ ClientReply::Body ScanRequest::take_page() {
   EncodedExport page;
   encode_export_start(after, degraded_, page.bytes);
   page.bytes += exported_;
+  if (question_.cut) page.cut = question_.cut->id();
+  page.partitions_with_intents.assign(with_intents_.begin(), with_intents_.end());
   return page;
 }
 

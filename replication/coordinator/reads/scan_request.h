@@ -19,13 +19,16 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "replication/coordinator/owner_failures.h"
 #include "replication/coordinator/reads/scan_owners.h"
+#include "replication/coordinator/reads/scanned_cut.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_scope.h"
 #include "replication/protocol/ring_view.h"
@@ -59,7 +62,8 @@ class ScanRequest {
     std::optional<Token> group = {};  // The scan reads only this group, and `bounds` lie within it.
     ScanBounds bounds = {};
     RequestScope scope = {};
-    bool lists_cursors = false;  // as in ClientScan
+    bool lists_cursors = false;            // as in ClientScan
+    std::shared_ptr<ScannedCut> cut = {};  // It is shared, because the keeper may drop it during the scan.
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -85,6 +89,8 @@ class ScanRequest {
   // returns the next such keys. The answers name them by their positions.
   std::vector<std::string> begin_gets();
   void on_get(size_t position, Record chosen);
+  // In a cut, begin_gets() returns the keys of the intents' slots instead.
+  void on_slot(size_t position, const ScanPage& slot);
   bool awaits_gets() const { return !awaited_gets_.empty(); }
 
   // Merges what the round has brought into the page.
@@ -122,6 +128,7 @@ class ScanRequest {
   Part& part_of(NodeId node);
   const Part* find(NodeId node) const;
   std::string horizon() const;  // how far all have looked
+  std::vector<std::string> begin_slot_reads();
   struct Copy {
     NodeId node;
     Record record;
@@ -136,6 +143,8 @@ class ScanRequest {
   };
   using Copies = std::map<std::string_view, std::vector<Copy>, InScanOrder>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
+  bool has_pinned_intent(const std::vector<Copy>& copies) const;
+  Record chosen(Partition partition, std::vector<Copy> copies, uint64_t now_ms) const;
   bool are_equal(Partition partition, const std::vector<Copy>& copies) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   // The partitions in which the owners hold different copies, in order.
@@ -165,12 +174,13 @@ class ScanRequest {
   size_t held_bytes_ = 0;
   Partition with_floors_until_ = 0;             // partitions below are asked with floors
   bool audits_ = false;                         // The owners of the next round must check even large leaves.
-  std::map<size_t, std::string> awaited_gets_;  // storage keys
+  std::map<size_t, std::string> awaited_gets_;  // storage keys, or keys of slots
   std::map<std::string, Record> got_;           // by storage key, for the whole page
 
   std::vector<ScanEntry> entries_;
   std::string exported_;  // the encoded keys of an export, in place of `entries_`
   std::string degraded_;
+  std::set<Partition> with_intents_;  // only in a cut
   size_t page_keys_ = 0;
   size_t page_bytes_ = 0;
   size_t records_seen_ = 0;

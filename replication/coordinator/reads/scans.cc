@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "replication/coordinator/reads/scan_question.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -12,8 +13,12 @@ void Scans::start(const Requester& requester, ScanRequest::Question question, Mo
   begin_round(ScanRequest(requester, std::move(question), moment.now), moment, outbox);
 }
 
+const RingView& Scans::view_of(const ScanRequest& scan) const {
+  return scan.question().cut ? scan.question().cut->view(environment_.view) : environment_.view;
+}
+
 void Scans::begin_round(ScanRequest scan, Moment moment, MessageOutbox& outbox) {
-  std::vector<std::pair<NodeId, ReplicaScan>> asks = scan.begin_round(environment_.view, moment.now);
+  std::vector<std::pair<NodeId, ReplicaScan>> asks = scan.begin_round(view_of(scan), moment.now);
   if (asks.empty()) {
     Status blocked = scan.has_progress() ? Status() : scan.blocked();
     return finish(std::move(scan), std::move(blocked), moment.now, outbox);
@@ -51,6 +56,10 @@ void Scans::on(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox)
   const RequestNumber request = answer.requester.request;
   const auto at = scans_.find(request);
   if (at == scans_.end()) return;
+  if (const auto* slot = std::get_if<ScanPage>(&answer.reply.body)) {
+    at->second.on_slot(answer.requester.connection, *slot);
+    return advance(request, at->second, moment, outbox);
+  }
   Result<Record> chosen =
       answer.reply.status.ok() ? decode_record(answer.reply.outcome) : answer.reply.status;
   if (!chosen.ok()) {
@@ -67,12 +76,16 @@ void Scans::advance(RequestNumber request, ScanRequest& scan, Moment moment, Mes
   const std::vector<std::string> keys = scan.begin_gets();
   for (size_t i = 0; i < keys.size(); ++i) {
     const Requester requester{.connection = i, .request = request, .door = kDataPlaneDoor};
+    if (scan.question().cut) {
+      start(requester, slot_question(scan.question(), keys[i], environment_.view), moment, outbox);
+      continue;
+    }
     get_chosen_({requester, scan.question().deadline, moment.now, moment.wall_now}, scan.question().bucket,
                 keys[i], outbox);
   }
   if (!keys.empty()) return;
   ScanRequest complete = take(request);
-  Status status = complete.finish_round(environment_.view, milliseconds(moment.wall_now));
+  Status status = complete.finish_round(view_of(complete), milliseconds(moment.wall_now));
   if (!status.ok() || complete.page_complete()) {
     return finish(std::move(complete), std::move(status), moment.now, outbox);
   }
@@ -93,7 +106,7 @@ void Scans::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   if (at == scans_.end()) return;
   ScanRequest& scan = at->second;
   if (moment.now < scan.question().deadline) {
-    if (scan.give_up_silent(environment_.view, moment.now)) return begin_round(take(request), moment, outbox);
+    if (scan.give_up_silent(view_of(scan), moment.now)) return begin_round(take(request), moment, outbox);
     if (scan.question().exported) environment_.numbers.wake(request, moment.now + scan.patience());
     return;
   }

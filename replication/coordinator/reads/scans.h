@@ -37,6 +37,7 @@ class Scans {
   size_t size() const { return scans_.size(); }
 
  private:
+  const RingView& view_of(const ScanRequest& scan) const;
   // Under a new number: what still comes of an earlier round finds nobody.
   void begin_round(ScanRequest scan, Moment moment, MessageOutbox& outbox);
   void advance(RequestNumber request, ScanRequest& scan, Moment moment, MessageOutbox& outbox);

@@ -32,11 +32,12 @@ TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
 
 TEST(RequestKinds, EachOtherRoleMayAskForItsKindsAlone) {
   EXPECT_EQ(permitted_for(Role::kNone), (Names{"routing", "cancel-wait", "slow"}));
-  EXPECT_EQ(permitted_for(Role::kRead), (Names{"routing", "cancel-wait", "slow", "watch", "waiting-scan",
-                                               "get", "scan", "local-get", "explain", "hot", "survey"}));
+  EXPECT_EQ(permitted_for(Role::kRead),
+            (Names{"routing", "cancel-wait", "slow", "watch", "waiting-scan", "get", "scan", "local-get",
+                   "explain", "hot", "survey", "cut"}));
   EXPECT_EQ(permitted_for(Role::kWrite),
             (Names{"routing", "cancel-wait", "slow", "watch", "waiting-scan", "get", "scan", "local-get",
-                   "explain", "hot", "survey", "put", "delete", "update", "import"}));
+                   "explain", "hot", "survey", "cut", "put", "delete", "update", "import"}));
   Names monitor = permitted_for(Role::kMonitor);
   monitor.erase("stats");  // depends on its flag; see below
   EXPECT_EQ(monitor, (Names{"routing", "cancel-wait", "slow", "hints", "lag", "transfers", "status", "ring",
@@ -58,6 +59,8 @@ TEST(RequestKinds, OnlyARequestThatIsForwardedByNameHasATarget) {
     return target_of(request) == nullptr ? "any" : *target_of(request);
   };
   EXPECT_EQ(target(ClientScrub{"n2"}), "n2");
+  EXPECT_EQ(target(ClientScan{.exported = ExportRange{.cut = 1, .keeper = "n2"}}), "n2");
+  EXPECT_EQ(target(ClientScan{.exported = ExportRange{.keeper = "n2"}}), "any");
   EXPECT_EQ(target(ClientScrub{""}), "any");
   EXPECT_EQ(target(ClientLocalGet{.node = "n2"}), "any");
   EXPECT_EQ(target(ClientFault{ClientFault::Kind::kClock, "n2"}), "n2");

@@ -45,6 +45,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientGet{}, {"read", "read:*", "write", "write:*", "admin"}},
           {ClientScan{.bucket = "b"}, kReadersOfB},
           {ClientSurvey{.bucket = "b", .all_buckets = false}, kReadersOfB},
+          {ClientCut{}, {"read:*", "write:*", "admin"}},
           {ClientSurvey{}, {"read:*", "write:*", "admin"}},
           {ClientSurvey{.bucket = "b", .all_buckets = false, .finished_backup_ms = 1},
            {"read:*", "write:*", "admin"}},

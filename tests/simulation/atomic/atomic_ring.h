@@ -39,10 +39,10 @@ class AtomicRing : public testing::Test, public ScriptedNodes {
   static constexpr int kGroupKeysMax = 5;
 
   // The bucket "bank" is ordered, and its keys g/a and g/b begin with the value 10. "plain" is not ordered.
-  AtomicRing()
+  explicit AtomicRing(const std::string& owners = "123")
       : ScriptedNodes(
             {.members = "12345",
-             .owners = "123",
+             .owners = owners,
              .bucket = {.name = "plain", .conflict = "consistent"},
              .adjust = [](SimulatedNode::Settings& node) { node.group_keys_max = kGroupKeysMax; }}) {
     network().set_interceptor(std::bind_front(&AtomicRing::intercept, this));
@@ -58,11 +58,23 @@ class AtomicRing : public testing::Test, public ScriptedNodes {
 
   void hold(const std::string& label) { held_[label]; }
   void release(const std::string& label) {
-    EXPECT_FALSE(held_[label].empty()) << "no message has the label " << label;
-    const auto messages = held_.extract(label);
-    for (const auto& send : messages.mapped()) send();
+    for (const auto& send : take_held(label)) send();
     pass(kMoment);
   }
+  // Later messages with the label pass. The held ones are lost, unless the caller sends them.
+  std::vector<std::function<void()>> take_held(const std::string& label) {
+    EXPECT_FALSE(held_[label].empty()) << "no message has the label " << label;
+    return std::move(held_.extract(label).mapped());
+  }
+
+  // No label is held from now on. Resetting `mail.also_lost` ends the loss.
+  void lose_rounds_of_slots() {
+    mail.watch(network());
+    mail.open({.rounds = all()});
+    mail.also_lost = [](const Letter& letter) { return letter.bytes.find(kSlotBucket) != std::string::npos; };
+  }
+  // Returns the attempt of the last step that was sent while any label was held.
+  const AtomicAttempt& last_attempt() const { return last_attempt_; }
 
   // ---- Requests
 
@@ -135,8 +147,7 @@ class AtomicRing : public testing::Test, public ScriptedNodes {
     return at(view.name_of(view.owners_of(place.partition).front()).back());
   }
 
- private:
-  std::string label_of(const SimulatedNetwork::Way& way, const Frame& frame) {
+  virtual std::string label_of(const SimulatedNetwork::Way& way, const Frame& frame) {
     constexpr std::array kSteps = {"place", "check", "commit", "abort", "apply", "remove"};
     if (frame.type == FrameType::kForwardedReply) return cat("reply to ", way.to);
     if (frame.type != FrameType::kForwardedRequest && frame.type != FrameType::kReplicaGet) return "";
@@ -145,8 +156,11 @@ class AtomicRing : public testing::Test, public ScriptedNodes {
       return cat(way.from, " get ", read->key);
     const auto* put = std::get_if<ClientPut>(&std::get<ForwardedRequest>(received->message).body.body);
     if (put == nullptr || !put->step) return "";
+    last_attempt_ = put->step->attempt;
     return cat(way.from, " ", kSteps.at(static_cast<size_t>(put->step->kind)), " ", put->key);
   }
+
+ private:
   bool intercept(const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>& send) {
     for (auto& [label, messages] : held_) {
       if (!label_of(way, frame).starts_with(label)) continue;
@@ -157,6 +171,7 @@ class AtomicRing : public testing::Test, public ScriptedNodes {
   }
 
   PeerCodec codec_;
+  AtomicAttempt last_attempt_;
   std::map<std::string, std::vector<std::function<void()>>> held_;
   SimulatedClient client_{world(), network(), {"client", at('5').client_addresses(), false, 1, 1}};
   uint64_t operations_ = 0;

@@ -8,10 +8,9 @@ namespace {
 
 using AtomicAttempts = AtomicRing;
 
-TEST_F(AtomicAttempts, WriteNothingIfTheCoordinatorDiesBeforeTheCommit) {
+TEST_F(AtomicAttempts, WriteNothingIfTheCoordinatorHangsBeforeTheCommit) {
   hold("n4 commit");
   begin('4', atomic(transfer()));
-  at('4').kill();
   EXPECT_TRUE(is_locked("g/a"));
 
   pass(kSecond);  // The proposer goes on waiting after the get has timed out.
@@ -20,13 +19,40 @@ TEST_F(AtomicAttempts, WriteNothingIfTheCoordinatorDiesBeforeTheCommit) {
   EXPECT_EQ(balances(), "10 10");
 }
 
-TEST_F(AtomicAttempts, OfADeadCoordinatorBlockAKeyOnlyOnce) {
+TEST_F(AtomicAttempts, OfAnEndedBootAreSettledAtOnce) {
+  hold("n4 apply");
+  EXPECT_EQ(write({add("g/c", 1)}), Status());
+  hold("n4 commit");
+  begin('4', atomic(transfer()));
+  at('4').kill();
+  await("the news of the death", [this] { return !reaches(proposer().name().back(), '4'); });
+  EXPECT_FALSE(is_locked("g/a"));
+  EXPECT_FALSE(is_locked("g/c"));
+
+  at('4').start();
+  await("the new boot", [this] { return reaches(proposer().name().back(), '4'); });
+  pass(kMoment);
+
+  EXPECT_FALSE(is_locked("g/b"));
+  EXPECT_EQ(balances(), "10 10");
+  EXPECT_EQ(value("g/c"), "1");
+}
+
+TEST_F(AtomicAttempts, OfANewBootGetTheLongPatience) {
+  restart('4');
+  hold("n4 commit");
+  begin('4', atomic(transfer()));
+
+  EXPECT_TRUE(is_locked("g/a"));
+}
+
+TEST_F(AtomicAttempts, OfAFrozenCoordinatorBlockAKeyOnlyOnce) {
   hold("n4 commit");
   for (int i = 0; i < 8; ++i) {
     submit('4', atomic({add("g/a", 1)}));
     pass(kMoment / 10);
   }
-  at('4').kill();
+  at('4').freeze(10 * kSecond);
 
   EXPECT_EQ(reply_to(submit('5', atomic(transfer()), 2 * kSecond)).status, Status());
   EXPECT_EQ(balances(), "9 11");
@@ -37,6 +63,7 @@ TEST_F(AtomicAttempts, WriteEverythingIfTheCoordinatorDiesAfterTheCommit) {
   const Result<AtomicResult> written = atomic_result_from(reply_to(begin('4', atomic(transfer()))), 2);
   ASSERT_EQ(written.status(), Status());
   at('4').kill();
+  pass(kSecond);
 
   EXPECT_EQ(balances(), "9 11");
   EXPECT_EQ(get("g/b").revision, written->results.at(1).revision);
@@ -49,6 +76,7 @@ TEST_F(AtomicAttempts, AreSettledByTheSweeperIfNobodyAsks) {
 
   pass(70 * kSecond);
 
+  EXPECT_EQ(proposer().figures().at("atomic.overdue_intents"), 2);
   EXPECT_FALSE(is_locked("g/a"));
   EXPECT_FALSE(is_locked("g/new"));
   EXPECT_EQ(value("g/new"), "1");
@@ -75,6 +103,33 @@ TEST_F(AtomicAttempts, NameTheFirstFalseConditionAlsoAfterAnAbort) {
   release("n4 place g/a");
 
   EXPECT_EQ(reply_to(overtaken).status.index(), 0U);
+}
+
+// Before the cancellation, the sale fails at the order. After it, the sale succeeds.
+TEST_F(AtomicAttempts, FailAtAnEntryOnlyWhileTheEarlierOnesHold) {
+  for (const char* stock : {"0", "not a number"}) {
+    EXPECT_EQ(write({Entry::put("g/order", "paid"), Entry::put("g/a", stock)}), Status());
+    hold("n4 place g/order");
+    const Call sale =
+        begin('4', atomic({Entry::put("g/order", "paid", {.if_revision = 0}),
+                           Entry::update("g/a", {Operation::increment(-1), Operation::at_least(0)})}));
+    EXPECT_EQ(write({Entry::remove("g/order"), Entry::put("g/a", "1")}, '5'), Status());
+
+    release("n4 place g/order");
+
+    EXPECT_EQ(reply_to(sale).status, Status());
+    EXPECT_EQ(value("g/a"), "0");
+  }
+}
+
+TEST_F(AtomicAttempts, ReportOnlyTheFateOfTheWholeRequest) {
+  EXPECT_EQ(write({add("g/b", 1), false_check()}).message(),
+            "entry 1: key 'x/absent' does not exist, and the condition was revision 1; nothing was written");
+  hold("n4 place g/a");
+  const std::string owner = proposer().name();
+  EXPECT_EQ(ask_at('4', atomic(transfer()), kMoment).status,
+            unavailable(cat("a lock was not confirmed (entry 0: key 'g/a': it was forwarded to ", owner,
+                            ", and ", owner, " has not answered before its deadline); nothing was written")));
 }
 
 TEST_F(AtomicAttempts, AreNotAbandonedWhileTheirCommitIsInDoubt) {

@@ -144,6 +144,17 @@ TEST_F(AtomicOwners, OfASlotWithoutAMajorityLeaveNoKeyLocked) {
   EXPECT_GT(at('4').figures().at("atomic.attempts"), at('4').figures().at("atomic.commits"));
 }
 
+// n1 proposes for its slot, so it knows that no try got past the promises.
+TEST_F(AtomicOwners, ThatRefuseEveryCommitLeaveNoDoubt) {
+  lose_rounds_of_slots();
+
+  EXPECT_EQ(ask_at('1', atomic(transfer()), 2 * kSecond).status.code(), StatusCode::kUnavailable);
+
+  EXPECT_FALSE(is_locked("g/a"));
+  EXPECT_EQ(balances(), "10 10");
+  EXPECT_EQ(at('1').figures().at("atomic.slots"), 0);
+}
+
 // The first commit is stored, but its answer is lost. The next ones are refused.
 TEST_F(AtomicOwners, ThatRefuseARepeatedCommitDoNotUndoTheFirst) {
   hold("n4 commit");

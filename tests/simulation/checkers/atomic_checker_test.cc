@@ -69,6 +69,14 @@ TEST_F(AtomicChecker, BoundsAndConditionsDecideTheOutcome) {
   EXPECT_FALSE(accepts({transfer(), call(11, 12, {{.if_revision = 0}})}));
 }
 
+TEST_F(AtomicChecker, ARefusalNeedsAMomentAtWhichTheEarlierConditionsHold) {
+  AtomicCall refused = call(2, 9, {{.if_revision = 0}, {.key = 1, .if_revision = 0, .seen = {.revision = 7}}},
+                            Fate::kConditionFailed);
+  refused.refused = 1;
+  EXPECT_TRUE(accepts({call(1, 10, {adds(0, -5)}), call(3, 10, {adds(1, 5)}), refused}));
+  EXPECT_FALSE(accepts({transfer(), refused}));
+}
+
 TEST_F(AtomicChecker, ARevisionRisesWithEachWriteAndOnlyThen) {
   const AtomicCall first = call(11, 12, {finds_revision(7)});
   EXPECT_TRUE(accepts({transfer(), first, call(13, 14, {adds(0, 1)}), call(15, 16, {finds_revision(8)})}));

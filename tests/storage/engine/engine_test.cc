@@ -115,6 +115,44 @@ class EngineTest : public testing::Test {
 using Engines = testing::Types<OnMemory, OnRocksdb>;
 TYPED_TEST_SUITE(EngineTest, Engines);
 
+TYPED_TEST(EngineTest, APinKeepsItsContentsThroughErasuresAndCompactions) {
+  const auto erase_range = [this](std::string_view lower, std::string_view upper) {
+    auto batch = this->engine_->new_batch();
+    batch->erase_range(Family::kData, lower, upper);
+    ASSERT_TRUE(this->engine_->write(*batch, false).ok());
+  };
+  for (const char* key : {"a", "b", "c"}) this->put(key, "old");
+  const auto older = this->engine_->pin();
+  erase_range("c", "d");
+  const auto pin = this->engine_->pin();
+  this->put("a", "new");
+  this->put("d", "new");
+  erase_range("b", "c");
+
+  for (int compactions = 0; compactions < 2; ++compactions) {
+    EXPECT_EQ(this->rest_of(*older->seek(Family::kData, "", "")).size(), 3U);
+    EXPECT_EQ(this->rest_of(*pin->seek(Family::kData, "", "")), (Entries{{"a", "old"}, {"b", "old"}}));
+    EXPECT_EQ(this->rest_of(*pin->seek_back(Family::kData, "", "", Caching::kOff)),
+              (Entries{{"b", "old"}, {"a", "old"}}));
+    std::string value;
+    EXPECT_EQ(*pin->get(Family::kData, "a", value), Lookup::kFound);
+    EXPECT_EQ(value, "old");
+    EXPECT_EQ(this->walk("", ""), (Entries{{"a", "new"}, {"d", "new"}}));
+    ASSERT_TRUE(this->engine_->reclaim(Family::kData, "", "z").ok());
+  }
+}
+
+TYPED_TEST(EngineTest, APinDiscardsWrites) {
+  const auto pin = this->engine_->pin();
+  auto batch = pin->new_batch();
+  batch->put(Family::kData, "a", "1");
+
+  EXPECT_TRUE(pin->write(*batch, true).ok());
+
+  EXPECT_FALSE(pin->seek(Family::kData, "", "")->valid());
+  EXPECT_EQ(this->get("a"), "absent");
+}
+
 TYPED_TEST(EngineTest, GivesBackWhatWasPutUntilItIsOverwrittenOrErased) {
   EXPECT_EQ(this->get("a"), "absent");
   this->put("a", "1");

@@ -284,6 +284,25 @@ TEST(PeerCodec, WhatIsTooLargeIsRefusedAndLeavesNothingBehind) {
   EXPECT_EQ(bytes, "before");
 }
 
+TEST(PeerCodec, TheMessagesOfACutKeepTheirFields) {
+  const PinReply sent{9, PinStep::kRelease, 5, {}, "ring", {{NodeId{7}, 3}}, {{65535, {1, 2}}}};
+  const PinReply got = sent_through(sent);
+  EXPECT_EQ(std::tie(got.cut, got.step, got.pin, got.ring_digest, got.hints, got.digests),
+            std::tie(sent.cut, sent.step, sent.pin, sent.ring_digest, sent.hints, sent.digests));
+  EXPECT_EQ(sent_through(PinRequest{.timeout = kSampleTimeout}).timeout, kSampleTimeout);
+  EXPECT_EQ(sent_through(ReplicaScan{.cut = 9}).cut, 9U);
+  EXPECT_EQ(sent_through(ReplicaScanReply{.cut = 9}).cut, 9U);
+  EXPECT_FALSE(decoded(encoded(PinReply{.digests = {{65536, {1, 2}}}})).ok());
+}
+
+TEST(PeerCodec, AForwardedExportMayBeLargerThanAFrame) {
+  const EncodedExport sent{"a" + std::string(kFrameBytesMax, 'v') + "z", 9, {3}};
+  const auto got = std::get<EncodedExport>(sent_through(ForwardedReply{8, {{}, sent}}).reply.body);
+  EXPECT_TRUE(got.bytes == sent.bytes);
+  EXPECT_EQ(got.cut, 9U);
+  EXPECT_EQ(got.partitions_with_intents, sent.partitions_with_intents);
+}
+
 TEST(PeerCodec, AForwardedReplyOfSeveralFramesBecomesTooLarge) {
   GetResult result;
   for (int i = 0; i < 3; ++i) result.values.emplace_back(10 << 20, 'v');

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "ringkv/cut.h"
 #include "ringkv/token.h"
 #include "ringkv/whole_keys.h"
 #include "tools/formats/gzip.h"
@@ -44,15 +45,30 @@ class DumpPages {
     scan_.values = true;
   }
 
+  // From now on, all pages are of one moment.
+  Status take_cut() {
+    Result<std::unique_ptr<Cut>> cut = Cut::take(store_, scan_.timeout);
+    if (!cut.ok()) return cut.status().with_message("can't dump one moment: " + cut.status().message());
+    cut_ = *std::move(cut);
+    for (const SurveyedMember& member : cut_->survey().members) {
+      if (member.up && member.hints_for == 0) continue;
+      complain("warning: " + member.name + (member.up ? " was waiting for hints at" : " missed") +
+               " the moment, so this dump may lack writes unless its bucket is consistent");
+    }
+    return {};
+  }
+
   Result<ExportPage> page_after(const std::string& after) {
     if (!scans_) {
       Result<ExportPage> page = WholeKeys(store_).export_page({.bucket = scan_.bucket,
                                                                .prefix = scan_.prefix,
                                                                .after = after,
                                                                .timeout = scan_.timeout,
-                                                               .allow_ordered = true});
+                                                               .allow_ordered = true,
+                                                               .cut = cut_ ? cut_->id() : CutId()});
+      if (page.ok() && degraded_.empty()) degraded_ = page->degraded;
       // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
-      if (page.status().code() != StatusCode::kInvalidArgument || !after.empty()) return page;
+      if (page.status().code() != StatusCode::kInvalidArgument || !after.empty() || cut_) return page;
       scans_ = true;
     }
     scan_.after = after;
@@ -69,6 +85,8 @@ class DumpPages {
   }
 
   bool lacks_expiry() const { return scans_; }
+  // Why the first degraded page was degraded. It is empty if none was.
+  const std::string& degraded() const { return degraded_; }
 
  private:
   static WholeKey whole_key_from(ScanEntry entry) {
@@ -79,6 +97,8 @@ class DumpPages {
 
   Store& store_;
   ScanOptions scan_;
+  std::unique_ptr<Cut> cut_;
+  std::string degraded_;
   bool scans_ = false;
 };
 
@@ -124,13 +144,15 @@ Status write_all_keys(DumpPages& pages, KeyWriter& writer, Progress& progress) {
 }  // namespace
 
 int run(Session& session, const DumpVerb& verb) {
-  if (Status status = warn_of_hints(session, "this dump may lack puts and deletes"); !status.ok())
+  if (Status status = verb.moment ? Status() : warn_of_hints(session, "this dump may lack puts and deletes");
+      !status.ok())
     return fail(status);
   const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
   if (!buckets.ok()) return fail(buckets.status());
   const Result<std::unique_ptr<Sink>> out = open_dump_output(verb.out);
   if (!out.ok()) return fail(out.status());
   DumpPages pages(session, verb.prefix);
+  if (Status status = verb.moment ? pages.take_cut() : Status(); !status.ok()) return fail(status);
   KeyWriter writer(**out, verb.write);
   Progress progress("dumped");
   const Status status = write_all_keys(pages, writer, progress);
@@ -141,6 +163,7 @@ int run(Session& session, const DumpVerb& verb) {
   for (const std::string& warning : writer.warnings()) complain("warning: " + warning);
   for (const std::string& omission : dump_omissions(*buckets, session.target().bucket))
     complain("warning: " + omission);
+  if (!pages.degraded().empty()) complain("warning: this dump may lack writes: " + pages.degraded());
   if (pages.lacks_expiry()) complain("note: the node runs release 0.1.0, so this dump has no expiry times");
   return kDone;
 }

@@ -138,6 +138,7 @@ struct DumpVerb {
   std::string out;  // empty: standard output
   std::string prefix;
   WriteOptions write;
+  bool moment = false;
 };
 
 struct CreateBackupVerb {

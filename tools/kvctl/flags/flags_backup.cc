@@ -23,6 +23,15 @@ CLI::Option* add_keep(CLI::App& verb, uint32_t& keep, const std::string& help) {
   return verb.add_option_function<std::string>("--keep", read, help)->type_name("N");
 }
 
+BackupMoment backup_moment_of(const std::string& typed) {
+  const std::string mode = lower_case(typed);
+  if (mode == "prefer") return BackupMoment::kPrefer;
+  if (mode == "require") return BackupMoment::kRequire;
+  if (mode == "off") return BackupMoment::kOff;
+  throw CLI::ValidationError("--moment",
+                             display_key(as_typed(typed)) + " is none of prefer, require and off");
+}
+
 // A user could expect the flag to protect the backups of other buckets.
 void refuse_bucket_flag(const CLI::App& app, const std::string& verb) {
   if (app.count("--bucket") > 0)
@@ -115,11 +124,11 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
       "The backup is incremental if DIR has one of this cluster and these buckets. After an interruption, "
       "the "
       "same command goes on within 24 hours. It needs the role read:*, or read on its one bucket.\n"
-      "A backup is not a snapshot of one moment. Each key is as a quorum read showed it at some time between "
-      "the start and the end, and two keys may be from different times. The backup has every write that W "
-      "owners acknowledged before the start, or something that replaced it, and no key that was deleted like "
-      "that. Later writes may be in it or not. A write that asked for a smaller w is in it once the copies "
-      "have converged.\n"
+      "A backup holds the cluster as it was at one moment, with each atomic write whole or not at all. For "
+      "that, all writes pause for about one round trip. A moment needs the role read:*, and release 0.5.0 on "
+      "all reachable members. In a backup without a moment, two keys may be from different times.\n"
+      "Either kind has every write and delete that W owners acknowledged before its start, or something that "
+      "replaced it. A write that asked for a smaller w is in it once the copies have converged.\n"
       "Writes that a hint acknowledged may be missing until the hint arrives, so it waits up to 60 s for "
       "hints. If a member is down, hints are left or too few owners answer, the backup is marked as "
       "degraded. "
@@ -132,6 +141,14 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
   create.add_flag("--full", options->full, "Make a full backup, even if DIR is of another cluster");
   add_backup_rate(create, options->bytes_per_second, "Read at most this many bytes a second (default: 50MB)");
   create.add_flag("--strict", options->strict, "Fail with exit code 3 instead of making a degraded backup");
+  create
+      .add_option_function<std::string>(
+          "--moment", [options](const std::string& typed) { options->moment = backup_moment_of(typed); },
+          "prefer (the default) warns if the backup can't be of one moment. If the moment is lost on the "
+          "way, it tries to add a second backup that has one. require fails with exit code 3 instead, and "
+          "never "
+          "continues an interrupted backup. off pauses no writes")
+      ->type_name("MODE");
   add_keep(create, options->keep,
            "Afterwards, prune DIR to the newest N backups and the newest complete one. With --upload, also "
            "keep only N snapshots of DIR");

@@ -194,6 +194,9 @@ void CommandLine::add_dump() {
   dump.add_flag("--raw-cells", dump_.write.raw_cells,
                 "In CSV and TSV, put no apostrophe in front of text that a spreadsheet would take for a "
                 "formula. Use this for a file that you mean to load again");
+  dump.add_flag("--moment", dump_.moment,
+                "Export the keys as they were at one moment, or fail. This pauses all writes for about one "
+                "round trip, and needs the role read:*");
   when_given(dump, [this, &dump]() -> Verb {
     (void)words(dump);
     if (dump.count("--out") > 0 && dump_.out.empty()) throw CLI::ValidationError("--out", "it is empty");

@@ -16,9 +16,12 @@ constexpr size_t kSearchedStatesMax = 500'000;
 // One key of the map.
 class SerialKey {
  public:
-  // These two return false if the access can't have had its answer in this state.
+  // These three return false if the access can't have had its answer in this state.
+  bool admit(const KeyAccess& access) {
+    return (!access.if_revision || take_revision(*access.if_revision)) && !exceeds_bound(access);
+  }
   bool perform(const KeyAccess& access) {
-    if ((access.if_revision && !take_revision(*access.if_revision)) || exceeds_bound(access)) return false;
+    if (!admit(access)) return false;
     if (access.kind == KeyAccess::Kind::kDelete) {
       remove();
     } else if (access.kind != KeyAccess::Kind::kRead) {
@@ -99,7 +102,9 @@ class OrderSearch {
     const bool is_refused = call.outcome == RegisterCall::Outcome::kConditionFailed;
     for (const KeyAccess& access : call.accesses) {
       SerialKey& key = keys[access.key];
-      if (!(is_refused ? key.refuse(access) : key.perform(access))) return std::nullopt;
+      const bool is_last = &access == &call.accesses.back();
+      if (!(!is_refused ? key.perform(access) : is_last ? key.refuse(access) : key.admit(access)))
+        return std::nullopt;
     }
     return keys;
   }
@@ -169,9 +174,8 @@ std::optional<std::string> check_serializable(std::vector<AtomicCall> calls, uin
       call.completed = RegisterCall::kNever;
       for (KeyAccess& access : call.accesses) access.seen = {};
     }
-    // A refusal tells only about the key that it names.
-    if (call.outcome == RegisterCall::Outcome::kConditionFailed)
-      call.accesses = {call.accesses[call.refused]};
+    // A refusal tells nothing about the later entries.
+    if (call.outcome == RegisterCall::Outcome::kConditionFailed) call.accesses.resize(call.refused + 1);
   }
   std::erase_if(calls, [](const AtomicCall& call) {
     return call.outcome == RegisterCall::Outcome::kFailed || (!call.has_answer() && !call.writes());

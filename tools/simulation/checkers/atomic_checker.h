@@ -43,7 +43,7 @@ struct AtomicCall {
   uint64_t invoked = 0;
   uint64_t completed = RegisterCall::kNever;
   RegisterCall::Outcome outcome = RegisterCall::Outcome::kUnknown;
-  size_t refused = 0;  // With kConditionFailed, the condition or bound of this access was false.
+  size_t refused = 0;  // With kConditionFailed, this was the first access with a false condition or bound.
 
   bool writes() const;
   bool has_answer() const;

@@ -1,7 +1,6 @@
 #include "tools/simulation/consistent/atomic_judge.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/text.h"
 #include "replication/atomic/intent.h"
@@ -27,16 +26,19 @@ std::vector<AtomicJudge::Dependency> AtomicJudge::dependencies_of(const AtomicSh
   return dependencies;
 }
 
-std::optional<Violation> AtomicJudge::check(const AtomicShop& shop, const Ring& ring) {
+Step AtomicJudge::judged_until(const AtomicShop& shop, const Ring& ring) const {
   Step until = kNever;
   for (const Dependency& one : dependencies_of(shop)) {
     if (const auto lapse =
             lapses_.first_after(ring.partition(group_in_run(one.bucket, one.key)), one.first_used))
       until = std::min(until, std::max(lapse->from, one.needed_from));
   }
+  return until;
+}
+
+std::vector<AtomicCall> AtomicJudge::history_of(const AtomicShop& shop) const {
   std::vector<AtomicCall> calls;
   for (const AtomicShop::Call& call : shop.calls()) {
-    count(call, until);
     if (!std::holds_alternative<ClientScan>(call.request.body)) {
       calls.push_back(with_expiry(call));
       continue;
@@ -44,7 +46,13 @@ std::optional<Violation> AtomicJudge::check(const AtomicShop& shop, const Ring& 
     // A range is no snapshot, so it may read each key at another moment.
     for (const KeyAccess& access : call.facts.accesses) calls.emplace_back(call.facts).accesses = {access};
   }
-  const std::optional<std::string> wrong = check_serializable(std::move(calls), until);
+  return calls;
+}
+
+std::optional<Violation> AtomicJudge::check(const AtomicShop& shop, const Ring& ring) {
+  const Step until = judged_until(shop, ring);
+  for (const AtomicShop::Call& call : shop.calls()) count(call, until);
+  const std::optional<std::string> wrong = check_serializable(history_of(shop), until);
   if (!wrong) return std::nullopt;
   return Violation{"I16", cat(shop.name(), ": ", *wrong)};
 }

@@ -32,6 +32,8 @@ class AtomicJudge {
   void on_intent(std::string_view key, const Version& version, Step now);
 
   std::vector<Dependency> dependencies_of(const AtomicShop& shop) const;
+  Step judged_until(const AtomicShop& shop, const Ring& ring) const;
+  std::vector<AtomicCall> history_of(const AtomicShop& shop) const;
   // Call it once for each shop. It also counts what was judged and what was excused, as sightings.
   std::optional<Violation> check(const AtomicShop& shop, const Ring& ring);
 

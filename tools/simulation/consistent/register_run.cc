@@ -11,6 +11,7 @@
 #include "storage/record/storage_key.h"
 #include "tools/simulation/consistent/atomic_judge.h"
 #include "tools/simulation/consistent/atomic_load.h"
+#include "tools/simulation/consistent/backups/backup_run.h"
 #include "tools/simulation/history/ordered_buckets.h"
 #include "wire/peer/peer_codec.h"
 
@@ -21,11 +22,12 @@ constexpr Duration kServedWithin = std::chrono::seconds(60);
 constexpr Duration kServedWithinPerKey = std::chrono::seconds(3);  // Long links take a dozen round trips.
 constexpr Duration kLookAtService = std::chrono::milliseconds(100);
 
-// With these a node takes part in a get, a round or another node's catch-up.
+// With these a node takes part in a get, a round, a cut or another node's catch-up.
 constexpr FrameType kFramesOfOwner[] = {FrameType::kReplicaGet,      FrameType::kReplicaGetReply,
                                         FrameType::kRegisterPrepare, FrameType::kRegisterPromise,
                                         FrameType::kRegisterVote,    FrameType::kRoundDigests,
-                                        FrameType::kRoundLeaves,     FrameType::kRoundSlice};
+                                        FrameType::kRoundLeaves,     FrameType::kRoundSlice,
+                                        FrameType::kPinRequest,      FrameType::kPinReply};
 
 ProposalLedger::OwnerLists owner_lists(const Ring& ring, Partition partition) {
   ProposalLedger::OwnerLists lists;
@@ -77,6 +79,8 @@ void RegisterRun::add_atomic_writes() {
   atomic_judge_ = std::make_unique<AtomicJudge>(lapses_, clocks_, cluster_.world.sightings);
 }
 
+void RegisterRun::add_backups() { backups_ = std::make_unique<BackupRun>(cluster_, load_); }
+
 bool RegisterRun::awaits_feature() const { return atomic_load_ != nullptr && !atomic_load_->is_set_up(); }
 
 // ---- Watching
@@ -85,6 +89,7 @@ void RegisterRun::look() {
   const Step now = cluster_.history.mark();
   read_clocks(now);
   if (cluster_.rings.newest() == nullptr) return;
+  if (backups_ != nullptr) backups_->look();
   std::vector<Lapses::Machine> machines;
   for (const auto& node : cluster_.nodes) {
     machines.push_back({node->name()});
@@ -108,10 +113,12 @@ void RegisterRun::read_clocks(Step now) {
 }
 
 void RegisterRun::on_frame(const std::string& machine, const Frame& frame) {
+  if (frame.type == FrameType::kPinRequest) read_clocks(cluster_.history.mark());
   if (frame.type == FrameType::kRegisterAccept) on_accept(machine, frame);
   if (std::count(std::begin(kFramesOfOwner), std::end(kFramesOfOwner), frame.type) > 0 &&
       lapses_.is_unnoticed_copy(machine))
     on_part_taken(machine);
+  if (backups_ != nullptr) backups_->on_frame(machine, frame);
 }
 
 void RegisterRun::on_accept(const std::string& machine, const Frame& frame) {
@@ -170,6 +177,7 @@ void RegisterRun::on_write(std::string_view storage_key, std::string_view record
   if (!stored) return;
   if (atomic_judge_ != nullptr && has_intent(stored->version))
     atomic_judge_->on_intent(stored->key, stored->version, cluster_.history.mark());
+  if (backups_ != nullptr && has_intent(stored->version)) backups_->on_intent();
   if (parts->bucket == stored_bucket_) ledgers_[stored->key].saw(stored->version, cluster_.history.mark());
 }
 
@@ -240,7 +248,10 @@ std::optional<Violation> RegisterRun::verdict() {
   if (atomic_load_->wrong_answer()) return atomic_load_->wrong_answer();
   for (const AtomicShop& shop : atomic_load_->shops()) {
     if (auto violation = atomic_judge_->check(shop, *cluster_.rings.newest())) return violation;
+    if (backups_ == nullptr) continue;
+    if (auto violation = backups_->check(shop, *atomic_judge_)) return violation;
   }
+  if (backups_ != nullptr) return backups_->violation();
   return std::nullopt;
 }
 

@@ -22,6 +22,7 @@ namespace ringkv::simulation {
 
 class AtomicJudge;
 class AtomicLoad;
+class BackupRun;
 
 class RegisterRun {
  public:
@@ -40,6 +41,8 @@ class RegisterRun {
   ~RegisterRun();
 
   void add_atomic_writes();
+  void add_backups();  // They need the atomic writes.
+  BackupRun* backups() const { return backups_.get(); }
   // Whether the ring has still to record the feature of atomic writes.
   bool awaits_feature() const;
 
@@ -92,6 +95,7 @@ class RegisterRun {
   ClockReadings clocks_;
   std::unique_ptr<AtomicLoad> atomic_load_;  // These two exist only with `--atomic`.
   std::unique_ptr<AtomicJudge> atomic_judge_;
+  std::unique_ptr<BackupRun> backups_;  // only with `--backups`
 };
 
 }  // namespace ringkv::simulation

@@ -59,6 +59,7 @@ class SimulatedEngine final : public Engine {
                                     Caching caching) override {
     return engine_->seek_back(family, lower, upper, caching);
   }
+  std::unique_ptr<Engine> pin() override { return engine_->pin(); }
   Status flush() override;
   Status reclaim(Family, std::string_view, std::string_view) override { return {}; }
   void stop_reclaiming() override {}

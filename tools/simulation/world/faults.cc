@@ -121,4 +121,10 @@ Faults drawn(const Faults& allowed, Random& random) {
   return faults;
 }
 
+Faults rarer(Faults faults, int64_t times) {
+  for (const NamedShare& share : kShares) faults.*share.field /= static_cast<double>(times);
+  for (const NamedInterval& interval : kIntervals) faults.*interval.field *= times;
+  return faults;
+}
+
 }  // namespace ringkv::simulation

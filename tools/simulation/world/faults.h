@@ -90,4 +90,7 @@ Result<Faults> faults_from(std::string_view list);
 // since one fault can hide another ("swarm testing", Groce and others, 2012).
 Faults drawn(const Faults& allowed, Random& random);
 
+// Returns the same faults at a fraction of their rates.
+Faults rarer(Faults faults, int64_t times);
+
 }  // namespace ringkv::simulation

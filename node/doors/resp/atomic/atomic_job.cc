@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/requests/atomic_codec.h"
+#include "base/requests/atomic_turn.h"
 #include "base/text.h"
 #include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/atomic/copy_batch.h"
@@ -35,6 +36,7 @@ class AtomicJob final : public RespJob {
     deadline_ = run.session().port.node.clock.now() + kRequestTimeoutDefault;
     const bool needs_copies = std::any_of(work_.calls.begin(), work_.calls.end(), resp_needs_copies);
     batch_ = needs_copies ? resp_copy_batch() : std::make_unique<KeyBatch>();
+    if (needs_copies) turn_ = std::make_shared<AtomicTurn>();
     for (const RespCall& call : work_.calls) batch_->add(call);
     Result<AtomicBatch::Entries> entries = batch_->first_entries(run);
     if (!entries.ok()) return entries.status();
@@ -59,6 +61,7 @@ class AtomicJob final : public RespJob {
     Result<ClientPut> put = atomic_put(entries, "");
     if (!put.ok()) return put.status();
     put->operation = session.port.operation_ids.next();
+    std::get<EncodedAtomic>(put->change).turn = turn_;
     run.submit(step, {*std::move(put), left});
     return {};
   }
@@ -84,8 +87,10 @@ class AtomicJob final : public RespJob {
   }
 
   Status on_second_reply(RespRun& run, const ClientReply& reply) {
-    if (reply.status.code() == StatusCode::kConditionFailed) return submit(run, kFirst, first_);
-    return reply.status.ok() ? finish(run) : reply.status;
+    if (reply.status.ok()) return finish(run);
+    if (reply.status.code() != StatusCode::kConditionFailed) return reply.status;
+    turn_->stage = AtomicTurn::Stage::kLost;
+    return submit(run, kFirst, first_);
   }
 
   Status finish(RespRun& run) {
@@ -104,6 +109,8 @@ class AtomicJob final : public RespJob {
     const std::string_view command = work_.is_transaction ? "exec" : work_.calls.front().command->name;
     if (!work_.refusal.ok()) {
       resp_count_refused(run.session(), command);
+      // The refusal names the limits of an atomic write, so it would mislead about any other limit.
+      if (is_too_large && status.reason() != StatusReason::kAtomicTooLarge) return status;
       return invalid_argument(cat(work_.refusal.message(), " (", status.message(), ")"));
     }
     resp_count_not_atomic(run.session(), command);
@@ -117,6 +124,7 @@ class AtomicJob final : public RespJob {
   Time deadline_;
   std::unique_ptr<AtomicBatch> batch_;
   AtomicBatch::Entries first_;
+  std::shared_ptr<AtomicTurn> turn_;  // null if the batch needs no second write
   bool has_run_ = false;
   std::unique_ptr<RespJob> key_by_key_;
 };

@@ -51,9 +51,8 @@ Status resp_check_key_by_key(const RespCall& call, const RespSettings& settings)
                                               ", and it was given ", RespScript::key_count(call.arguments)));
   }
   if (settings.cross_key) return {};
-  return resp_unsupported(
-      command.name,
-      "it is atomic only in a consistent bucket; a node with --resp-cross-key carries it out key by key");
+  return resp_unsupported(command.name, cat("it is atomic only on ", kRespAtomicLimits,
+                                            "; a node with --resp-cross-key carries it out key by key"));
 }
 
 }  // namespace ringkv

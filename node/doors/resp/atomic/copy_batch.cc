@@ -36,7 +36,7 @@ class CopyBatch final : public AtomicBatch {
     Entries gets;
     for (Command& command : commands_) {
       if (Status status = prepare(command, run); !status.ok()) return status;
-      if (!command.runs_on_copies) continue;
+      if (command.runs != Runs::kOnCopies) continue;
       command.call.for_each_key([&](size_t place) {
         const std::string& key = command.call.arguments[place];
         if (key_numbers_.try_emplace(key, gets.size()).second) gets.push_back(AtomicEntry::get(key));
@@ -49,8 +49,9 @@ class CopyBatch final : public AtomicBatch {
     const BucketDescription* bucket = run.session().known_bucket();
     const KeyCopy::Times times{time_of_copies(outcomes, run.session().port.node.clock),
                                bucket == nullptr ? 0 : bucket->ttl_ms};
-    std::vector<KeyCopy> copies;
-    for (Outcome& outcome : outcomes) copies.emplace_back(std::move(outcome.update.results.front().value));
+    std::vector<KeyCopy> copies(outcomes.size());
+    for (const auto& [key, number] : key_numbers_)
+      copies[number] = KeyCopy(key, std::move(outcomes[number].update.results.front().value));
     if (Status status = KeyCopy::open(copies, times, [&] { return run_all(run, copies, times.now_ms); });
         !status.ok())
       return status;
@@ -71,7 +72,7 @@ class CopyBatch final : public AtomicBatch {
     RespWriter out = run.out();
     for (const Command& command : commands_) {
       out.encoded(command.reply);
-      if (command.reply.empty())
+      if (command.runs == Runs::kAfterWrite)
         std::get<RespLocal>(command.call.command->action)(command.call.arguments, run.session(), out);
       if (Status status = run.check_reply_bytes(); !status.ok()) return status;
     }
@@ -79,27 +80,31 @@ class CopyBatch final : public AtomicBatch {
   }
 
  private:
+  // A command with a mistake gets its error reply before the read.
+  enum class Runs : uint8_t { kBeforeRead, kOnCopies, kAfterWrite };
   struct Command {
     RespCall call;
-    bool runs_on_copies = false;
-    std::string reply = {};  // It stays empty for a local command that runs after the write.
+    Runs runs = Runs::kBeforeRead;
+    std::string reply = {};
   };
 
   static Status prepare(Command& command, RespRun& run) {
     RespCall& call = command.call;
     RespWriter out(command.reply, run.session().version);
     if (const auto* local = std::get_if<RespLocal>(&call.command->action)) {
-      if ((call.command->flags & kRespRunsFirst) != 0) (*local)(call.arguments, run.session(), out);
+      if ((call.command->flags & kRespRunsFirst) == 0) command.runs = Runs::kAfterWrite;
+      if (command.runs == Runs::kBeforeRead) (*local)(call.arguments, run.session(), out);
       return {};
     }
     const bool is_script = std::holds_alternative<RespScript>(call.command->action);
-    std::string error = is_script ? resp_prepare_script(call, run.session()) : "";
-    if (error == resp_error(scripts_are_over_budget())) return scripts_are_over_budget();
+    Result<ScriptMistake> mistake = is_script ? resp_prepare_script(call, run.session()) : ScriptMistake();
+    if (!mistake.ok()) return mistake.status();
+    ScriptMistake error = *std::move(mistake);
     call.for_each_key([&](size_t place) {
       if (const Status status = check_key(call.arguments[place]); !status.ok()) error = resp_error(status);
     });
-    command.runs_on_copies = error.empty();
-    if (!error.empty()) out.error(error);
+    command.runs = error ? Runs::kBeforeRead : Runs::kOnCopies;
+    if (error) out.error(*error);
     return run.hold(is_script ? call.arguments[RespScript::kSourcePlace].size() : 0);
   }
 
@@ -108,11 +113,12 @@ class CopyBatch final : public AtomicBatch {
     const Time until = clock.now() + ScriptBudget::kTurnMax;
     size_t reply_bytes = 0;
     for (Command& command : commands_) {
-      if (!command.runs_on_copies) continue;
+      if (command.runs != Runs::kOnCopies) continue;
       if (clock.now() > until)
         return overloaded("the transaction has kept the node busy for too long: split it");
-      command.reply = reply_of(command.call, run.session(), copies, now_ms);
-      if (command.reply.empty()) return scripts_are_over_budget();
+      Result<std::string> reply = reply_of(command.call, run.session(), copies, now_ms);
+      if (!reply.ok()) return reply.status();
+      command.reply = *std::move(reply);
       reply_bytes += command.reply.size();
       size_t bytes = reply_bytes;
       for (const KeyCopy& copy : copies) bytes += copy.change_bytes();
@@ -123,9 +129,9 @@ class CopyBatch final : public AtomicBatch {
     return run.hold(reply_bytes - std::exchange(held_bytes_, reply_bytes));
   }
 
-  // The reply is empty if the node is too busy for a script.
-  std::string reply_of(const RespCall& call, RespSession& session, std::vector<KeyCopy>& copies,
-                       uint64_t now_ms) const {
+  // Fails if the node is too busy for a script.
+  Result<std::string> reply_of(const RespCall& call, RespSession& session, std::vector<KeyCopy>& copies,
+                               uint64_t now_ms) const {
     const auto copy_of = [&](std::string_view key) { return &copies[key_numbers_.at(key)]; };
     NamedKeys keys{.now_ms = now_ms};
     call.for_each_key(
@@ -135,11 +141,12 @@ class CopyBatch final : public AtomicBatch {
       return KeyCalls(keys, {}, kRespReplyBytesMax).call(call.arguments, session.version).encoded;
     }
     for (const auto& key : keys.by_name) copy_of(key.first)->save();
-    ProgramEnd end = resp_run_script_on(keys, *call.command, call.arguments, session);
-    if (end.has_failed) {
+    Result<ProgramEnd> end = resp_run_script_on(keys, *call.command, call.arguments, session);
+    if (!end.ok()) return end.status();
+    if (end->has_failed) {
       for (const auto& key : keys.by_name) copy_of(key.first)->restore();
     }
-    return std::move(end.reply);
+    return std::move(end->reply);
   }
 
   std::vector<Command> commands_;

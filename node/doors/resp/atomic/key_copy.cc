@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/requests/update_codec.h"
+#include "base/text.h"
 #include "node/doors/resp/key_operations.h"
 #include "storage/typed/apply_update.h"
 
@@ -29,7 +31,9 @@ Status KeyCopy::open(std::span<KeyCopy> copies, Times times, const std::function
   KeyBorrower borrower;
   borrower.use = [&](ProgramKey& state) {
     copies.front().state_ = &state;
-    if (!copies.front().restore()) return too_large("a hash or set is past its limits");
+    if (!copies.front().restore())
+      return too_large(cat("key ", display_key(copies.front().key_),
+                           " is too large for this command: ", message_of(OperationFault::kTooLarge)));
     return open(copies.subspan(1), times, use);
   };
   const Result<AppliedUpdate> applied = apply_update({.operations = {{.kind = kProgramOperation}}}, {},

@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,7 +25,8 @@ class KeyCopy final : public ProgramKey {
     uint64_t bucket_ttl_ms = 0;
   };
 
-  explicit KeyCopy(std::optional<Value> value) : saved_(std::move(value)) {}
+  KeyCopy() = default;
+  KeyCopy(std::string_view key, std::optional<Value> value) : key_(key), saved_(std::move(value)) {}
 
   // Opens the copies and calls `use`. The copies accept operations only during that call.
   static Status open(std::span<KeyCopy> copies, Times times, const std::function<Status()>& use);
@@ -41,6 +43,7 @@ class KeyCopy final : public ProgramKey {
   std::vector<Operation> take_changes() { return std::move(changes_); }
 
  private:
+  std::string_view key_;
   ProgramKey* state_ = nullptr;
   std::vector<Operation> changes_;
   size_t change_bytes_ = 0;

@@ -118,13 +118,13 @@ ProgramEnd RespPrograms::run_script(const RespArguments& arguments, RespVersion 
   return std::move(ended.end);
 }
 
-std::string RespPrograms::compile_error(std::string_view source) {
-  if (!has_lua()) return {};
+Result<ScriptMistake> RespPrograms::compile_error(std::string_view source) {
+  if (!has_lua()) return ScriptMistake();
   const ProgramTimer timer(clock_);
-  if (!may_compile(source)) return resp_error(scripts_are_over_budget());
+  if (!may_compile(source)) return scripts_are_over_budget();
   std::string error = lua_compile_error(source, clock_);
   budget_.charge(timer.cost(), 0);
-  return error;
+  return error.empty() ? ScriptMistake() : ScriptMistake(std::move(error));
 }
 
 bool RespPrograms::may_compile(std::string_view source) {

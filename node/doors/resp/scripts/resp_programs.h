@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,9 @@ namespace ringkv {
 
 struct NamedKeys;
 
+// The text of an error reply, if a script or its command is wrong. It fails only that command.
+using ScriptMistake = std::optional<std::string>;
+
 Status scripts_are_over_budget();
 // Returns TOO_LARGE if the source is longer than kScriptBytesMax.
 Status check_script_size(std::string_view source);
@@ -33,9 +37,9 @@ class RespPrograms final : public ProgramRunner {
   // `arguments` are those of a valid EVAL. For `keys` and `refuse_write`, see key_calls.h.
   ProgramEnd run_script(const RespArguments& arguments, RespVersion version, const NamedKeys& keys,
                         const std::function<std::string()>& refuse_write);
-  // Returns the text of an error reply, or an empty text. A build without Lua accepts every script, because
+  // Fails if the node is too busy to compile the script. A build without Lua accepts every script, because
   // the key's owner may be able to run it.
-  std::string compile_error(std::string_view source);
+  Result<ScriptMistake> compile_error(std::string_view source);
 
   void on_turn_end() { budget_.on_turn_end(); }
 

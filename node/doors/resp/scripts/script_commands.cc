@@ -53,14 +53,13 @@ std::string script_role_error(const RespSession& session, Role role, bool is_for
   return refuse_script_role(session, role, is_for_bucket);
 }
 
-// Returns the text of an error reply, or an empty text.
-std::string cache_script(const std::string& source, RespPort& port) {
-  if (const Status status = check_script_size(source); !status.ok()) return resp_error(status);
+Result<ScriptMistake> cache_script(const std::string& source, RespPort& port) {
+  if (const Status status = check_script_size(source); !status.ok()) return ScriptMistake(resp_error(status));
   std::string digest = ScriptCache::digest_of(source);
-  if (port.scripts.find(digest) != nullptr) return {};
-  std::string error = port.settings.programs->compile_error(source);
-  if (error.empty()) port.scripts.add(std::move(digest), source);
-  return error;
+  if (port.scripts.find(digest) != nullptr) return ScriptMistake();
+  Result<ScriptMistake> mistake = port.settings.programs->compile_error(source);
+  if (mistake.ok() && !mistake->has_value()) port.scripts.add(std::move(digest), source);
+  return mistake;
 }
 
 Result<int64_t> script_key_count(const RespArguments& arguments) {
@@ -73,9 +72,11 @@ Result<int64_t> script_key_count(const RespArguments& arguments) {
 }
 
 void on_script_load(const RespArguments& arguments, RespSession& session, RespWriter& out) {
-  std::string error = script_role_error(session, Role::kRead, /*is_for_bucket=*/false);
-  if (error.empty()) error = cache_script(arguments[2], session.port);
+  const std::string error = script_role_error(session, Role::kRead, /*is_for_bucket=*/false);
   if (!error.empty()) return out.error(error);
+  const Result<ScriptMistake> mistake = cache_script(arguments[2], session.port);
+  if (!mistake.ok()) return out.error(resp_error(mistake.status()));
+  if (const ScriptMistake& text = *mistake) return out.error(*text);
   out.bulk(ScriptCache::digest_of(arguments[2]));
 }
 
@@ -107,28 +108,29 @@ void on_script_kill(const RespArguments&, RespSession&, RespWriter& out) {
 void resp_cache_script_of(const RespCall& call, RespSession& session) {
   if (std::get<RespScript>(call.command->action).is_by_digest) return;
   if (script_key_count(call.arguments).ok() && session.caller->principal.has(Role::kRead))
-    cache_script(call.arguments[RespScript::kSourcePlace], session.port);
+    (void)cache_script(call.arguments[RespScript::kSourcePlace], session.port);
 }
 
-std::string resp_prepare_script(RespCall& call, RespSession& session) {
+Result<ScriptMistake> resp_prepare_script(RespCall& call, RespSession& session) {
   const bool is_by_digest = std::get<RespScript>(call.command->action).is_by_digest;
   std::string& source = call.arguments[RespScript::kSourcePlace];
-  if (is_by_digest && source.size() != ScriptCache::kDigestBytes) return std::string(kNoSuchScript);
+  if (is_by_digest && source.size() != ScriptCache::kDigestBytes) return ScriptMistake(kNoSuchScript);
   if (const Result<int64_t> count = script_key_count(call.arguments); !count.ok())
-    return resp_error(count.status());
+    return ScriptMistake(resp_error(count.status()));
   const bool has_key = resp_script_has_key(call);
   if (has_key) {
     const Status& selected = session.selection.status();
     const Status status = selected.ok() ? check_key(call.arguments[RespScript::kKeyPlace]) : selected;
-    if (!status.ok()) return resp_error(status);
+    if (!status.ok()) return ScriptMistake(resp_error(status));
   }
-  if (std::string error = script_role_error(session, Role::kRead, has_key); !error.empty()) return error;
+  if (std::string error = script_role_error(session, Role::kRead, has_key); !error.empty())
+    return ScriptMistake(std::move(error));
   call.arguments[0] = "eval";
   if (!is_by_digest) return cache_script(source, session.port);
   const std::string* cached = session.port.scripts.find(source);
-  if (cached == nullptr) return std::string(kNoSuchScript);
+  if (cached == nullptr) return ScriptMistake(kNoSuchScript);
   source = *cached;
-  return {};
+  return ScriptMistake();
 }
 
 bool resp_script_has_key(const RespCall& call) { return RespScript::key_count(call.arguments) > 0; }
@@ -138,8 +140,8 @@ bool resp_script_may_write(const RespCall& call, const RespSession& session) {
          session.caller->principal.has(Role::kWrite, session.selection.bucket());
 }
 
-ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
-                              const RespArguments& arguments, RespSession& session) {
+Result<ProgramEnd> resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
+                                      const RespArguments& arguments, RespSession& session) {
   std::string refusal;  // A script that tries again and again is audited once.
   RefuseWrite refuse_write;
   if (std::get<RespScript>(command.action).only_reads) {
@@ -151,7 +153,9 @@ ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
       return refusal;
     };
   }
-  return session.port.settings.programs->run_script(arguments, session.version, keys, refuse_write);
+  ProgramEnd end = session.port.settings.programs->run_script(arguments, session.version, keys, refuse_write);
+  if (end.reply.empty()) return scripts_are_over_budget();
+  return end;
 }
 
 void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,
@@ -159,9 +163,9 @@ void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answe
   ScriptSnapshot key(answer);
   NamedKeys keys{.now_ms = answer.now_ms};
   if (!answer.results.empty()) keys.by_name[answer.arguments[RespScript::kKeyPlace]] = &key;
-  const ProgramEnd end = resp_run_script_on(keys, command, answer.arguments, session);
-  if (end.reply.empty()) return out.error(resp_error(scripts_are_over_budget()));
-  out.encoded(end.reply);
+  const Result<ProgramEnd> end = resp_run_script_on(keys, command, answer.arguments, session);
+  if (!end.ok()) return out.error(resp_error(end.status()));
+  out.encoded(end->reply);
 }
 
 RespCommands resp_script_commands() {

@@ -10,6 +10,7 @@
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_session.h"
 #include "node/doors/resp/scripts/key_calls.h"
+#include "node/doors/resp/scripts/resp_programs.h"
 #include "ringkv/status.h"
 #include "wire/resp/resp_writer.h"
 
@@ -19,14 +20,15 @@ namespace ringkv {
 // later.
 void resp_cache_script_of(const RespCall& call, RespSession& session);
 
-// Checks the arguments and the caller's role, and turns the arguments into those of an EVAL. Returns the text
-// of an error reply, or an empty text. The functions below need a call that was prepared.
-std::string resp_prepare_script(RespCall& call, RespSession& session);
+// Checks the arguments and the caller's role, and turns the arguments into those of an EVAL. Fails if the
+// node is too busy to compile the script. The functions below need a call that was prepared.
+Result<ScriptMistake> resp_prepare_script(RespCall& call, RespSession& session);
 bool resp_script_has_key(const RespCall& call);
 bool resp_script_may_write(const RespCall& call, const RespSession& session);
-// Runs the script on `keys`. It refuses the writes that the command or the caller's role forbids.
-ProgramEnd resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
-                              const RespArguments& arguments, RespSession& session);
+// Runs the script on `keys`. It refuses the writes that the command or the caller's role forbids. Fails if
+// the node is too busy for the script.
+Result<ProgramEnd> resp_run_script_on(const NamedKeys& keys, const RespCommand& command,
+                                      const RespArguments& arguments, RespSession& session);
 // Runs a script that can't write. `answer` holds the result of reading the script's key, or no result if the
 // script has no key.
 void resp_run_script_at_port(const RespCommand& command, const RespAnswer& answer, RespSession& session,

@@ -79,6 +79,9 @@ spec:
                 # The volume's own directory belongs to root, and has lost+found.
                 - /var/backups/ringkv
                 - --keep={{ .Values.backup.keep }}
+              {{- with .Values.backup.moment }}
+                - --moment={{ . }}
+              {{- end }}
               {{- if $repository }}
                 - {{ print "--upload=" $repository | quote }}
               envFrom:

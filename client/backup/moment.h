@@ -1,0 +1,37 @@
+// The decisions of a backup that reads a cut. They do no I/O, so the simulator uses them too.
+#pragma once
+
+#include <chrono>
+#include <set>
+
+#include "base/requests/admin_requests.h"
+#include "base/requests/client_message.h"
+#include "client/backup/cluster_survey.h"
+
+namespace ringkv::backup {
+
+inline constexpr int kCutTriesMax = 3;
+inline constexpr std::chrono::seconds kCutTryPause{1};  // A member allows one hold a second.
+inline constexpr std::chrono::seconds kCutRenewalEvery{10};
+
+Result<CutReport> cut_report_from(ClientReply reply);
+// `tries` includes the one that has given this report.
+bool wants_another_cut(const Result<CutReport>& report, int tries);
+
+// Returns what replaces `before`, the last survey of the live cluster. `bucket` is that of BackupOptions.
+ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
+                            const std::optional<std::string>& bucket);
+
+// What the pages of one backup were read from.
+struct PageSources {
+  std::set<uint64_t> cuts;  // 0 stands for the live cluster. It begins with the source of the survey.
+  std::set<uint32_t> partitions_with_intents = {};
+
+  bool is_one_moment() const;
+  // Whether a partition may be skipped if it has the digest that the parent has recorded.
+  bool trusts_digests(bool parent_is_one_moment) const;
+  // An intent's slot can change the key's value, and lies in another partition.
+  void clear_digests_with_intents(std::vector<std::string>& digests) const;
+};
+
+}  // namespace ringkv::backup

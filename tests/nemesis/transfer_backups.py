@@ -1,0 +1,57 @@
+"""Makes backups during the transfers. Afterwards, it restores each one that has a moment into a spare node."""
+import json
+import pathlib
+import random
+import subprocess
+
+from clients import Load
+from faulty_cluster import SETTLE_S, FaultyCluster
+from history import Fields, History, Refused
+from processes import DONE, FAILED, Node, dump, run
+from transfer_ports import ACCOUNT_BUCKET, LEDGER_BUCKET
+
+BACKUP_PAUSE_S = 2
+BACKUPS_PER_RUN = 30  # A longer run makes longer pauses, because restores take time.
+
+
+class TransferBackups(Load):
+    def __init__(self, cluster: FaultyCluster, history: History, folder: pathlib.Path, seconds: float) -> None:
+        super().__init__([cluster], max(BACKUP_PAUSE_S, seconds / BACKUPS_PER_RUN))
+        self._history = history
+        self._folder = folder
+        self._ids: list[str] = []
+
+    def turn(self, number: int, cluster: FaultyCluster, chance: random.Random) -> None:
+        self.back_up(chance.choice(cluster.staying()))
+
+    def back_up(self, node: Node) -> bool:
+        """Tells whether it has made a backup of one moment."""
+        call = self._history.begin(port="kvctl", site=None, type="backup", verb="create", key="", waits=True)
+        return bool(self._history.perform(call, lambda: self._create(node)).get("one_moment"))
+
+    def restore_all(self) -> dict[str, Fields]:
+        """Returns the "balances" and the "ledger" for each backup's id."""
+        with Node("--partitions", "16") as spare:
+            return {backup: {"balances": self._restore(spare, backup, ACCOUNT_BUCKET),
+                             "ledger": self._restore(spare, backup, LEDGER_BUCKET)} for backup in self._ids}
+
+    def _create(self, node: Node) -> Fields:
+        if not node.address:
+            raise Refused(f"{node.name} is still joining")
+        try:
+            answer = node.kvctl("--json", "--timeout", "2s", "backup", "create", self._folder / "backups", timeout=30)
+        except subprocess.TimeoutExpired as error:  # kvctl has been killed, and the next turn continues its backup.
+            raise Refused(error) from None
+        if answer.returncode == FAILED:
+            raise Refused(answer.stderr.decode())
+        assert answer.returncode == DONE, answer.stderr
+        report = json.loads(answer.stdout)
+        if report["one_moment"]:
+            self._ids.append(report["id"])
+        return {"backup": report["id"], "one_moment": report["one_moment"], "warnings": report["warnings"]}
+
+    def _restore(self, spare: Node, backup: str, bucket: str) -> dict[str, int]:
+        answer = run("kvctl", "--node", spare.address, "restore", self._folder / "backups", backup, "--bucket", bucket,
+                     "--mode", "exact", "--yes", timeout=SETTLE_S, env={"XDG_STATE_HOME": str(self._folder)})
+        assert answer.returncode == DONE, answer.stderr
+        return {key: int(value) for key, (value,) in dump(spare, "--bucket", bucket).items()}
