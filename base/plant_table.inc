@@ -538,3 +538,55 @@ RINGKV_PLANT(kTrustLiveParent, "trust-live-parent", "a moment skips partitions b
              "simulation:MomentBackups.DoNotTrustTheDigestsOfALiveParent")
 RINGKV_PLANT(kMixCuts, "mix-cuts", "a backup goes on in a new cut, and still claims a moment",
              "simulation:MomentBackups.HaveNoMomentIfTheyReadTwoCuts")
+
+// Indexes
+RINGKV_PLANT(kIndexEntriesLater, "entries-later", "entries are written one batch after their record",
+             "seeds")
+RINGKV_PLANT(kIndexSkipsErasure, "skip-erasure", "a record is erased without its entries",
+             "seeds")
+RINGKV_PLANT(kIndexByClock, "derive-by-clock", "a version with an expiry counts as expired, and has no entry",
+             "seeds")
+RINGKV_PLANT(kIndexFirstSibling, "first-sibling", "only one sibling gets an entry",
+             "seeds")
+RINGKV_PLANT(kIndexIgnoresIntent, "index-ignore-intent", "an intent's next value gets no entry",
+             "seeds")
+RINGKV_PLANT(kIndexIntentOnly, "intent-only", "the value beside an intent gets no entry",
+             "seeds")
+RINGKV_PLANT(kIndexMergedHash, "merged-hash", "hashes are indexed in a bucket that merges them",
+             "seeds")
+RINGKV_PLANT(kReuseIndexId, "reuse-id", "a new index takes the id of a dropped one",
+             "seeds")
+RINGKV_PLANT(kIndexCheckEarly, "check-early", "a check starts before the earlier batches are committed",
+             "seeds")
+RINGKV_PLANT(kIndexOwnedOnly, "owned-only", "a check skips the records of former partitions",
+             "seeds")
+RINGKV_PLANT(kIndexTrustsWorker, "trust-worker", "the commit thread applies what the worker found, without reading the record",
+             "seeds")
+RINGKV_PLANT(kIndexReadyEarly, "ready-early", "an index is ready before its last entries are committed",
+             "seeds")
+RINGKV_PLANT(kIndexKeepsDropped, "keep-dropped", "no check follows the drop of a partition",
+             "seeds")
+RINGKV_PLANT(kIndexIgnoresDamage, "ignore-damage", "an index stays ready after a file was set aside",
+             "seeds")
+RINGKV_PLANT(kIndexCountsUnready, "count-unready", "a member answers while it builds",
+             "seeds")
+RINGKV_PLANT(kIndexCountsIncomplete, "index-count-incomplete", "a member answers while it catches up",
+             "seeds")
+RINGKV_PLANT(kIndexAnyEpoch, "any-epoch", "a member answers a coordinator that has another ring",
+             "seeds")
+RINGKV_PLANT(kIndexCountsMembers, "count-members", "a majority of the members suffices, whatever they own",
+             "seeds")
+RINGKV_PLANT(kIndexPastHorizon, "past-horizon", "a page goes beyond the point where a member has stopped",
+             "seeds")
+RINGKV_PLANT(kIndexOneReplica, "one-replica", "a row comes from one replica",
+             "seeds")
+RINGKV_PLANT(kIndexNoRecheck, "no-recheck", "a row keeps its entry's position, whatever the get returns",
+             "seeds")
+RINGKV_PLANT(kIndexDropsMoved, "drop-moved", "a key is left out if the get finds it at another position",
+             "seeds")
+RINGKV_PLANT(kIndexSkipsFailedGet, "skip-failed-get", "a page goes on after a failed get",
+             "seeds")
+RINGKV_PLANT(kIndexCursorWithoutKey, "cursor-without-key", "the cursor holds only the fields",
+             "seeds")
+RINGKV_PLANT(kIndexNoBudget, "no-budget", "a page makes any number of gets",
+             "seeds")

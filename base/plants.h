@@ -8,7 +8,7 @@
 
 namespace ringkv {
 
-enum class Plant : uint8_t {
+enum class Plant : uint16_t {
   kNone,
 #define RINGKV_PLANT(enumerator, name, what, caught_by) enumerator,
 #include "base/plant_table.inc"

@@ -120,6 +120,7 @@ void AdminService::serve(const Requester& requester, const ClientCreateBucket& r
   if (request.bucket.conflict == "consistent") features.push_back(kConsistentBucketsFeature);
   if (request.bucket.scope == Scope::kLocal) features.push_back(kSitesFeature);
   if (request.bucket.max_bytes != 0) features.push_back(kBucketLimitsFeature);
+  if (!request.bucket.indexes.empty()) features.push_back(kIndexesFeature);
   if (!features.empty() && refused_in_advance(requester, create)) return;
   change_buckets_with(std::move(features), requester, std::move(create), deadline);
 }
@@ -129,6 +130,9 @@ void AdminService::serve(const Requester& requester, const ClientChangeBucket& r
   std::vector<const char*> features;
   if (request.change.scope == Scope::kLocal) features.push_back(kSitesFeature);
   if (request.change.max_bytes.value_or(0) != 0) features.push_back(kBucketLimitsFeature);
+  const Indexes& indexes = request.change.indexes;
+  if (std::any_of(indexes.begin(), indexes.end(), [](const auto& index) { return !index.second.empty(); }))
+    features.push_back(kIndexesFeature);
   if (!features.empty() && refused_in_advance(requester, change)) return;
   change_buckets_with(std::move(features), requester, std::move(change), deadline);
 }

@@ -49,6 +49,19 @@ std::string_view missing_bucket_of(const Request& request, const RingDescription
   return ring.find_bucket(bucket) == nullptr ? bucket : std::string_view();
 }
 
+// Says what the request needs and the ring lacks, such as "bucket 'b'". It is empty if nothing is missing.
+template <class Request>
+std::string missing_from(const RingDescription& ring, const Request& request) {
+  if (const std::string_view bucket = missing_bucket_of(request, ring); !bucket.empty())
+    return "bucket " + display_key(bucket);
+  if constexpr (std::is_same_v<Request, ClientScan>) {
+    if (!request.index.name.empty() &&
+        ring.find_bucket(request.bucket)->find_index(request.index.name) == nullptr)
+      return "index " + display_key(request.index.name);
+  }
+  return {};
+}
+
 template <class Request>
 size_t bytes_held_by(const Request& request) {
   size_t bytes = bucket_needed_by(request).size();
@@ -108,15 +121,15 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
 template <class Request>
 void NodeRequests::serve(const Requester& requester, Request request, Time deadline) {
   if constexpr (kNamesBucket<Request>) {
-    if (!missing_bucket_of(request, life_.ring().description()).empty() &&
+    if (!missing_from(life_.ring().description(), request).empty() &&
         life_.ring().description().members.size() > 1 && !planted(Plant::kDenyBucketUnasked))
       return look_for_bucket(requester, std::move(request), deadline);
   }
   serve_by_present_ring(requester, std::move(request), deadline);
 }
 
-// The bucket may have been created through another member a moment ago. Once that call has returned, a
-// majority of the voters has the ring with the bucket, and a roll call brings that ring here.
+// The bucket or index may have been created through another member a moment ago. Once that call has returned,
+// a majority of the voters has the ring with it, and a roll call brings that ring here.
 template <class Request>
 void NodeRequests::look_for_bucket(const Requester& requester, Request request, Time deadline) {
   const size_t bytes = bytes_held_by(request);
@@ -126,8 +139,7 @@ void NodeRequests::look_for_bucket(const Requester& requester, Request request, 
     if (status.ok() && ring != EpochGate::order_of(life_.ring()))
       return serve(requester, std::move(request), deadline);
     if (status.ok()) return serve_by_present_ring(requester, std::move(request), deadline);
-    Status why(status.code(), cat(name_, " knows no bucket ",
-                                  display_key(missing_bucket_of(request, life_.ring().description())),
+    Status why(status.code(), cat(name_, " knows no ", missing_from(life_.ring().description(), request),
                                   ", and a majority of the voters must confirm that there is none (",
                                   status.message(), "); see `kvctl status`"));
     if (std::is_same_v<Request, ClientPut>) return replies_.refuse_put(requester, std::move(why));

@@ -63,6 +63,7 @@ void StoreRecovery::on_opened(const OpenedStore& opened) {
     }
     ++damaged_files_;
     const char* what = range.family == Family::kHints     ? "the hints that it held for other nodes are lost"
+                       : range.family == Family::kIndexes ? "building the indexes again"
                        : range.family == Family::kDigests ? "rebuilding the Merkle tree data that it held"
                                                           : "fetching the data from the other owners";
     log_.error("storage",

@@ -255,6 +255,7 @@ void RecordStore::stage(const Place& place, EncodedRecord record, const RecordHe
   open_batch_->put(Family::kData, place.storage_key, *record.bytes);
   if (record.head.transient) open_batch_->put(Family::kDigests, transient_key(place.storage_key), "");
   update_leaf(place, before, record.head);
+  if (lists_changes_at(place)) list_change(place, record.bytes, before);
   // Gets go first to the owner that puts go to; the others are asked for the head alone.
   const bool stamped_here =
       std::binary_search(record.head.dots.begin(), record.head.dots.end(), Dot{actor_, counter_});
@@ -275,6 +276,7 @@ void RecordStore::discard(const Place& place, const RecordHead& before) {
   open_batch_->erase(Family::kData, place.storage_key);
   open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
   update_leaf(place, before, {});
+  if (lists_changes_at(place) && !planted(Plant::kIndexSkipsErasure)) list_change(place, nullptr, before);
   pin(place, {});
 }
 
@@ -297,6 +299,16 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
     pin.batch = open_batch();
   }
   pin.record = std::move(record);
+}
+
+bool RecordStore::lists_changes_at(const Place& place) const {
+  return !listed_buckets_.empty() && listed_buckets_.contains(bucket_in(place.storage_key));
+}
+
+void RecordStore::list_change(const Place& place, std::shared_ptr<const std::string> bytes,
+                              const RecordHead& before) {
+  open_listed_.try_emplace(place.storage_key, ListedChange{.was_absent = before.dots.empty()})
+      .first->second.bytes = std::move(bytes);
 }
 
 void RecordStore::update_leaf(const Place& place, const RecordHead& before, const RecordHead& after) {
@@ -322,6 +334,10 @@ void RecordStore::stage(Family family, std::string_view key, std::string_view va
 }
 
 void RecordStore::stage_erasure(Family family, std::string_view key) { open_batch_->erase(family, key); }
+
+void RecordStore::stage_erasure(Family family, std::string_view lower, std::string_view upper) {
+  open_batch_->erase_range(family, lower, upper);
+}
 
 void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   const StorageKeyRange range = storage_key_range(partition, partition, leaves_.partitions());
@@ -379,6 +395,8 @@ Commit RecordStore::take() {
   commit.tokens = open_tokens_;
   open_tokens_.clear();
   commit.storage_keys.swap(open_storage_keys_);
+  commit.listed.swap(open_listed_);
+  commit.drops_partition = !dropping_.empty();
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
 }

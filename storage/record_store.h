@@ -12,9 +12,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -40,6 +42,13 @@
 
 namespace ringkv {
 
+// The new state of a record whose bucket has indexes.
+struct ListedChange {
+  std::shared_ptr<const std::string> bytes;  // nullptr: the batch erases the record
+  bool was_absent = false;                   // The key had no version before this batch.
+};
+using ListedChanges = std::map<std::string, ListedChange>;  // by storage key
+
 // A batch on its way to the disk.
 struct Commit {
   BatchNumber number = 0;
@@ -50,6 +59,10 @@ struct Commit {
   std::vector<std::pair<Partition, Mark>> marks = {};  // those that this batch changes
   std::vector<Token> tokens = {};                      // one for each of `keys`
   std::vector<std::string> storage_keys = {};          // the same, unless some were not kept
+  ListedChanges listed = {};
+  bool drops_partition = false;
+  // If this is set, it runs on the commit thread, and adds to the batch before that is written.
+  std::function<Status(Engine&, Batch&)> complete = {};
 };
 
 class RecordStore {
@@ -189,9 +202,13 @@ class RecordStore {
   void forget_transient(const Place& place);
   // Says whether the next changes should fill Commit::storage_keys.
   void keep_storage_keys(bool keeps) { keeps_storage_keys_ = keeps; }
-  // For what shares the batches: hints.
+  // From now on, the changes of these buckets fill Commit::listed. They are given by their stored names.
+  void list_changes_of(std::set<std::string, std::less<>> buckets) { listed_buckets_ = std::move(buckets); }
+
+  // Hints and indexes share the batches through these.
   void stage(Family family, std::string_view key, std::string_view value);
   void stage_erasure(Family family, std::string_view key);
+  void stage_erasure(Family family, std::string_view lower, std::string_view upper);
 
   // The open batch will be synced, and with it all that was written before; also an empty one.
   void require_sync() { open_sync_ = true; }
@@ -251,6 +268,8 @@ class RecordStore {
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
   void pin(const Place& place, EncodedRecord record);
+  bool lists_changes_at(const Place& place) const;
+  void list_change(const Place& place, std::shared_ptr<const std::string> bytes, const RecordHead& before);
   void update_leaf(const Place& place, const RecordHead& before, const RecordHead& after);
 
   Engine& engine_;
@@ -283,6 +302,8 @@ class RecordStore {
   std::vector<Token> open_tokens_;
   std::vector<std::string> open_storage_keys_;
   bool keeps_storage_keys_ = false;
+  std::set<std::string, std::less<>> listed_buckets_;
+  ListedChanges open_listed_;
   bool open_sync_ = false;
   bool synced_ = true;         // what a life finds was synced before its boot was
   BatchNumber under_way_ = 0;  // 0: none

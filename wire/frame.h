@@ -89,6 +89,8 @@ enum class FrameType : uint8_t {
   kRegisterReadReply = 92,
   kPinRequest = 93,
   kPinReply = 94,
+  kIndexRead = 95,
+  kIndexReadReply = 96,
 };
 
 struct Frame {

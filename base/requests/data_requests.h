@@ -107,10 +107,12 @@ struct ClientScan {
   // Only within a node. The scan reads at least a majority, and each entry's value is the key's watch cursor.
   // A key that only a get can decide is listed without a value, even if it is deleted.
   bool lists_cursors = false;
+  IndexQuery index = {};
 
-  // Only the scan of one group of an ordered bucket may have them.
+  // Only the scan of an index, or of one group of an ordered bucket, may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }
   bool reads_cut() const { return exported && exported->cut != 0; }
+  bool reads_index() const { return !index.name.empty() || !index.equal.empty(); }
 };
 
 // Returns the bytes of memory that a scan holds while it waits.

@@ -180,6 +180,21 @@ struct Fields<RingInfo> {
   }
 };
 
+// On the wire, a map of indexes is a list of these.
+struct NamedIndex {
+  std::string name;
+  std::vector<std::string> fields;
+};
+
+template <>
+struct Fields<NamedIndex> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&NamedIndex::name, {1, "name"});
+    field(&NamedIndex::fields, {2, "fields"});
+  }
+};
+
 template <>
 struct Fields<BucketInfo> {
   template <class Visit>
@@ -192,6 +207,7 @@ struct Fields<BucketInfo> {
     field(&BucketInfo::separator, {6, "separator", Form::kBytes});
     field(&BucketInfo::scope, {7, "scope"});
     field(&BucketInfo::max_bytes, {8, "max_bytes"});
+    field(&BucketInfo::indexes, {9, "indexes"});
   }
 };
 
@@ -245,6 +261,20 @@ struct Fields<TransferInfo> {
 };
 
 template <>
+struct Fields<IndexProgress> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&IndexProgress::bucket, {1, "bucket"});
+    field(&IndexProgress::index, {2, "index"});
+    field(&IndexProgress::ready, {3, "ready"});
+    field(&IndexProgress::share_done, {4, "share_done"});
+    field(&IndexProgress::keys, {5, "keys"});
+    field(&IndexProgress::skipped, {6, "skipped"});
+    field(&IndexProgress::skipped_example, {7, "skipped_example", Form::kNullIfEmpty});
+  }
+};
+
+template <>
 struct Fields<TransferReport> {
   template <class Visit>
   static void each(Visit field) {
@@ -267,6 +297,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::fullest_group_bucket, {17, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::fullest_group, {18, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::has_stuck_intents, {19, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::indexes, {20, "indexes", Form::kUnlessEmpty});
   }
 };
 
@@ -311,6 +342,7 @@ struct Fields<ScrubReport> {
     field(&ScrubReport::records, {2, "records"});
     field(&ScrubReport::wrong_leaves, {3, "wrong_leaves"});
     field(&ScrubReport::busy_leaves, {5, "busy_leaves"});
+    field(&ScrubReport::index_corrections, {6, "index_corrections"});
     field(&ScrubReport::problems, {4, "problems"});
   }
 };

@@ -47,8 +47,10 @@ Status check_wait(const ClientRequest& request) {
     return invalid_argument(
         cat("the wait must be between 0 and ", kWaitMillisecondsMax / 60'000, " minutes"));
   if (request.timeout <= Duration::zero()) return invalid_argument("the timeout must be longer than 0");
-  if (const auto* scan = std::get_if<ClientWaitingScan>(&request.body))
+  if (const auto* scan = std::get_if<ClientWaitingScan>(&request.body)) {
+    if (scan->scan.reads_index()) return invalid_argument("the scan of an index can't wait; poll it instead");
     return scan->scan.exported ? invalid_argument("an export can't wait") : Status();
+  }
   const auto& watch = std::get<ClientWatch>(request.body);
   if (!watch.after.empty() && !is_watch_cursor(watch.after))
     return invalid_argument(cat("cursor ", display_key(watch.after), " is not one that a watch gave"));

@@ -64,21 +64,16 @@ inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
 // never records this feature.
 inline constexpr const char* kCutsFeature = "cuts";
 
+// A bucket may have indexes (format 11). Members then store entries, and send each other the messages of
+// replication/protocol/index_messages.h.
+inline constexpr const char* kIndexesFeature = "indexes";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
-  return {kAtomicWritesFeature,
-          kBucketDropFeature,
-          kBucketLimitsFeature,
-          kClusterSecretFeature,
-          kConsistentBucketsFeature,
-          kCutsFeature,
-          kOrderedBucketsFeature,
-          kRetiredBootsFeature,
-          kSitesFeature,
-          kTlsFeature,
-          kTypedValuesFeature,
-          kVoteBatchesFeature,
-          kWatchFeature};
+  return {kAtomicWritesFeature,      kBucketDropFeature, kBucketLimitsFeature, kClusterSecretFeature,
+          kConsistentBucketsFeature, kCutsFeature,       kIndexesFeature,      kOrderedBucketsFeature,
+          kRetiredBootsFeature,      kSitesFeature,      kTlsFeature,          kTypedValuesFeature,
+          kVoteBatchesFeature,       kWatchFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

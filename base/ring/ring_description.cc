@@ -16,7 +16,7 @@
 //   u8      format: 1; 2 with a change under way, a plan or nodes that wait; 3 with a member that is lost, or
 //           some that were removed automatically; 4 with features; 5 once a bucket has been dropped;
 //           6 with TLS; 7 with an ordered bucket; 8 with a consistent bucket;
-//           9 with sites, hosts or a local bucket; 10 with a size limit
+//           9 with sites, hosts or a local bucket; 10 with a size limit; 11 with an index
 //   u64     lineage, from 1          u64 epoch, from 1          u64 cluster
 //   u8      open, 0 or 1
 //   string  hash name
@@ -24,9 +24,9 @@
 //   varint  replicas, 1 to 1,000
 //   varint  members, 1 to 1,000, in order of name; each
 //             u64 node (not 0, no two alike), u64 disk, string name, string rack (may be empty),
-//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 10 also 2: no, it is lost
+//             f64 weight, u8 status, u8 voter: 0 no, 1 yes; formats 3 to 11 also 2: no, it is lost
 //   varint  partitions, a power of two up to 65,536; for each a varint: its owner's position
-//   (formats 2 to 10)
+//   (formats 2 to 11)
 //     u8      a change is under way, 0 or 1; then
 //       u8      switched, 0 or 1          u64 commit id
 //       varint  replicas
@@ -36,26 +36,27 @@
 //       varint  replicas
 //       varint  members as above; partitions and their owners as above
 //     varint  nodes that wait, up to 1,000, as members above
-//   (formats 3 to 10)
+//   (formats 3 to 11)
 //     varint  members removed automatically, up to 1,000
-//   (formats 4 to 10)
+//   (formats 4 to 11)
 //     varint  features, 1 to 64, in order; each a string of up to 32 bytes
 //   (format 1: varint 0)
 //   varint  buckets, in order of name, the first is ""; each
 //             string name, u8 conflict, varint read quorum, varint write quorum, varint ttl in ms
-//   (formats 5 to 10)
-//     varint  the last epoch that dropped a bucket; 0 only in formats 6 to 10
+//   (formats 5 to 11)
+//     varint  the last epoch that dropped a bucket; 0 only in formats 6 to 11
 //     varint  names of dropped buckets, up to 100; each a string
 //     for each bucket above a varint: its generation
-//   (formats 7 to 10)
+//   (formats 7 to 11)
 //     for each bucket above a string: its separator, or nothing
 //     u8      TLS is on, 0 or 1
-//   (format 6, and formats 7 to 10 with TLS) keys and tokens, as drawn in ring_security.cc
-//   (formats 8 to 10)
+//   (format 6, and formats 7 to 11 with TLS) keys and tokens, as drawn in ring_security.cc
+//   (formats 8 to 11)
 //     u64     the last boot that asked for a new epoch, or 0
-//   (formats 9 and 10)
+//   (formats 9 to 11)
 //     sites, hosts and scopes, as drawn in site_codec.cc. The tables above are the oldest site's.
-//   (format 10) for each bucket above a varint: its size limit in bytes, or 0
+//   (formats 10 and 11) for each bucket above a varint: its size limit in bytes, or 0
+//   (format 11) for each bucket above its indexes, as drawn in index_description.cc
 //   string  secret, 32 bytes
 namespace ringkv {
 namespace {
@@ -70,6 +71,7 @@ constexpr uint8_t kFormatWithSeparators = 7;
 constexpr uint8_t kFormatWithRegisters = 8;
 constexpr uint8_t kFormatWithSites = 9;
 constexpr uint8_t kFormatWithLimits = 10;
+constexpr uint8_t kFormatWithIndexes = 11;
 constexpr uint8_t kLostVoter = 2;
 constexpr size_t kNameBytesMax = 64;
 constexpr size_t kSecretBytes = 32;
@@ -104,6 +106,7 @@ bool any_lost(const std::vector<Member>& members) {
 }
 
 uint8_t format_of(const RingDescription& ring) {
+  if (ring.index_count() > 0) return kFormatWithIndexes;
   if (ring.has_limited_bucket()) return kFormatWithLimits;
   if (uses_sites(ring)) return kFormatWithSites;
   if (ring.has_consistent_bucket()) return kFormatWithRegisters;
@@ -268,6 +271,9 @@ RingDescription read_fields(ByteReader& in, uint8_t format) {
   if (format >= kFormatWithLimits) {
     for (BucketDescription& bucket : ring.buckets) bucket.max_bytes = in.varint();
   }
+  if (format >= kFormatWithIndexes) {
+    for (BucketDescription& bucket : ring.buckets) bucket.indexes = read_indexes(in);
+  }
   ring.secret = in.string(kSecretBytes);
   return ring;
 }
@@ -426,6 +432,16 @@ bool RingDescription::has_limited_bucket() const {
                      [](const BucketDescription& bucket) { return bucket.max_bytes != 0; });
 }
 
+size_t RingDescription::index_count() const {
+  size_t count = 0;
+  for (const BucketDescription& bucket : buckets) count += bucket.indexes.size();
+  return count;
+}
+
+const IndexDescription* BucketDescription::find_index(std::string_view index) const {
+  return find_by_name(indexes, index);
+}
+
 RingDescription ring_for_clients(RingDescription ring, SiteNumber site) {
   if (uses_sites(ring)) ring = one_site_of(std::move(ring), site);
   ring.first_site = kFirstSite;
@@ -441,6 +457,7 @@ RingDescription ring_for_clients(RingDescription ring, SiteNumber site) {
     bucket.separator.reset();
     bucket.is_local = false;
     bucket.max_bytes = 0;
+    bucket.indexes.clear();
     if (bucket.is_consistent()) bucket.conflict = BucketConflict::kLastWriterWins;
   }
   return ring;
@@ -483,6 +500,9 @@ std::string encode_ring_description(const RingDescription& ring) {
   if (format >= kFormatWithLimits) {
     for (const BucketDescription& bucket : ring.buckets) out.varint(bucket.max_bytes);
   }
+  if (format >= kFormatWithIndexes) {
+    for (const BucketDescription& bucket : ring.buckets) write_indexes(out, bucket.indexes);
+  }
   out.string(ring.secret);
   return bytes;
 }
@@ -490,9 +510,9 @@ std::string encode_ring_description(const RingDescription& ring) {
 Result<RingDescription> decode_ring_description(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (in.ok() && (format < kFormatAtRest || format > kFormatWithLimits)) {
+  if (in.ok() && (format < kFormatAtRest || format > kFormatWithIndexes)) {
     return corruption(cat("ring description: format ", int{format}, ", this build reads ", int{kFormatAtRest},
-                          " to ", int{kFormatWithLimits}));
+                          " to ", int{kFormatWithIndexes}));
   }
   RingDescription ring = read_fields(in, format);
   if (!in.finished()) return corruption(cat("ring description: malformed (", bytes.size(), " bytes)"));

@@ -14,6 +14,7 @@
 
 #include "base/ids.h"
 #include "base/ring/features.h"
+#include "base/ring/index_description.h"
 #include "base/ring/ring_security.h"
 #include "base/ring/stored_bucket.h"
 #include "base/ring/token.h"
@@ -64,9 +65,11 @@ struct BucketDescription {
   Separator separator = {};   // It makes the bucket ordered, and never changes.
   bool is_local = false;      // This is its scope, in which the two quorums count.
   uint64_t max_bytes = 0;     // of one copy; 0: no limit
+  std::vector<IndexDescription> indexes = {};  // in order of name
 
   std::string stored_name() const { return stored_bucket(name, generation, separator); }
   bool is_consistent() const { return conflict == BucketConflict::kConsistent; }
+  const IndexDescription* find_index(std::string_view index) const;
 
   friend bool operator==(const BucketDescription&, const BucketDescription&) = default;
 };
@@ -147,6 +150,7 @@ struct RingDescription {
   bool has_dropped(std::string_view stored) const;
   bool has_consistent_bucket() const;
   bool has_limited_bucket() const;
+  size_t index_count() const;
   bool has_cluster_secret() const { return features.contains(kClusterSecretFeature); }
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;
@@ -154,10 +158,10 @@ struct RingDescription {
 
 std::string encode_ring_description(const RingDescription& ring);
 
-// Returns the ring without features, drops, security, size limits and separators, and with zeros for its
-// secret. Released clients can't read the first five. Newer ones get the separators beside the ring, in the
-// RoutingTable. A consistent bucket is shown as last-writer-wins. A ring that uses sites is first reduced to
-// the site that has this number (one_site_of in base/ring/sites.h).
+// Returns the ring without features, drops, security, size limits, indexes and separators, and with zeros for
+// its secret. Released clients can't read the first six. Newer ones get the separators beside the ring, in
+// the RoutingTable. A consistent bucket is shown as last-writer-wins. A ring that uses sites is first reduced
+// to the site that has this number (one_site_of in base/ring/sites.h).
 RingDescription ring_for_clients(RingDescription ring, SiteNumber site = kNoSite);
 
 // Bytes from outside or from disk: CORRUPTION when malformed, or when it breaks a rule of this page (order,

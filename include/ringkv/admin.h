@@ -42,9 +42,11 @@ class Admin {
   // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
   // A cluster's first ordered bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
   Status create_bucket(const BucketInfo& bucket);
-  // Also succeeds if the bucket exists with this conflict rule and separator. Its other settings then stay.
+  // Also succeeds if the bucket exists with this conflict rule and separator. It then gets the indexes that
+  // it lacks, and its other settings stay.
   Status create_bucket_if_missing(const BucketInfo& bucket);
   // Absent fields stay as they are. The separator and the way conflicts are resolved can't be changed.
+  // A cluster's first index needs release 0.5.0 or later on every member, and prevents a downgrade.
   using BucketChange = ringkv::BucketChange;
   Status change_bucket(std::string_view name, const BucketChange& change);
   // Removes a bucket with all its keys. When this returns, the bucket is gone, and a new one of that name is
@@ -58,6 +60,7 @@ class Admin {
   // Each of one node: by name, or "" the one asked. The whole cluster's is the sum over status().members.
   Result<std::vector<HintInfo>> hints(std::string_view node = "");
   Result<std::vector<LagInfo>> lag(std::string_view node = "");
+  // This also reports how far the member has built each index.
   Result<TransferReport> transfers(std::string_view node = "");
   // Lists only keys that the caller may read, and with `bucket` only the keys of that bucket.
   Result<HotKeyReport> hot_keys(std::string_view node = "", std::string_view bucket = "");

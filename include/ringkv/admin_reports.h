@@ -196,6 +196,10 @@ struct Explanation {
   std::vector<std::string> would_answer;  // with R = 1, 2, 3: "found", "not found", "unavailable"
 };
 
+// Maps the name of each index to its one to three fields (docs/indexes.md). A field is the name of a
+// top-level field of the values, such as "status". It sorts as text, unless ":number" follows the name.
+using Indexes = std::map<std::string, std::vector<std::string>>;
+
 struct BucketInfo {
   std::string name = {};
   std::string conflict = "siblings";  // or lww; fixed when made
@@ -209,6 +213,7 @@ struct BucketInfo {
   // A soft limit for one copy of the live keys and values; 0: none. In a full bucket, a write that would
   // enlarge its key fails with TOO_LARGE and StatusReason::kBucketFull.
   uint64_t max_bytes = 0;
+  Indexes indexes = {};  // at most 8
 };
 
 // New settings for a bucket. Absent fields stay as they are.
@@ -218,6 +223,9 @@ struct BucketChange {
   std::optional<uint64_t> ttl_ms = {};
   std::optional<Scope> scope = {};
   std::optional<uint64_t> max_bytes = {};  // 0 removes the limit.
+  // Adds these indexes, and drops those that are given without fields. It is no error if an index exists with
+  // the same fields, or is already gone. The members build a new index in the background.
+  Indexes indexes = {};
 };
 
 // One node's estimate of the bytes in one copy of a bucket.
@@ -257,6 +265,19 @@ struct TransferInfo {
   double seconds = 0;  // since it began
 };
 
+// The state of one index on one member.
+struct IndexProgress {
+  std::string bucket;
+  std::string index;
+  bool ready = false;     // The member answers scans of the index.
+  double share_done = 0;  // of the build, 0 to 1
+  // The member's build or its latest check has counted these. Later writes don't change them.
+  uint64_t keys = 0;     // of the bucket
+  uint64_t skipped = 0;  // those of them that the index doesn't list
+  // Says why one key was skipped. It doesn't name the key in a cluster with TLS.
+  std::string skipped_example = {};
+};
+
 // All that one node takes in, and how fast it may.
 struct TransferReport {
   std::string node;
@@ -276,9 +297,10 @@ struct TransferReport {
   uint32_t fullest_group_percent = 0;
   uint32_t fullest_group_partition = 0;
   std::vector<BucketSize> limited_buckets = {};
-  std::string fullest_group_bucket = {};  // empty until the node has looked it up
-  std::string fullest_group = {};         // as display_key() quotes it; empty in a cluster with TLS
-  bool has_stuck_intents = false;         // An atomic write's lock on a key can't be settled.
+  std::string fullest_group_bucket = {};    // empty until the node has looked it up
+  std::string fullest_group = {};           // as display_key() quotes it; empty in a cluster with TLS
+  bool has_stuck_intents = false;           // An atomic write's lock on a key can't be settled.
+  std::vector<IndexProgress> indexes = {};  // in order of bucket and name
 };
 
 struct RepairReport {
@@ -318,6 +340,7 @@ struct ScrubReport {
   std::vector<std::string> problems;
   // Written to during every look: their records were checked, but not that none is missing.
   uint64_t busy_leaves = 0;
+  uint64_t index_corrections = 0;  // index entries that were missing or stray, and are right now
 };
 
 // What one node holds of a partition.

@@ -62,6 +62,8 @@ enum class StatusReason : uint8_t {
   kAtomicTooLarge = 21,     // An atomic write has too many entries, or too many bytes in all.
   kCutLost = 22,            // The moment that an export reads is gone, so trying again can't help.
   kCutsUnsupported = 23,    // A member is too old for a backup of one moment.
+  kNoSuchIndex = 24,        // The scan names an index that its bucket doesn't have.
+  kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
 };
 
 class [[nodiscard]] Status {

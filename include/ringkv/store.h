@@ -154,6 +154,13 @@ struct GetResult {
   bool found() const { return !values.empty(); }
 };
 
+// Makes a scan read an index of its bucket (docs/indexes.md). All values are text, also those of a number
+// field, and have at most 1,024 bytes.
+struct IndexQuery {
+  std::string name = {};
+  std::vector<std::string> equal = {};  // the values of the index's leading fields
+};
+
 // A scan of an ordered bucket whose prefix contains the bucket's separator reads one group, in byte order.
 // Any other scan walks the whole bucket in token order.
 struct ScanOptions {
@@ -172,6 +179,10 @@ struct ScanOptions {
   // empty page after this time. `timeout` then counts from the end of the wait.
   std::chrono::milliseconds wait{0};
   std::optional<Scope> scope = {};
+  // With an index, the rows come in the order of its fields. `from` and `until` then bound the first field
+  // that `equal` leaves open, and `reverse` works too. A page has 100 rows by default, and at most 1,000.
+  // `prefix` and `wait` give INVALID_ARGUMENT.
+  IndexQuery index = {};
 };
 
 struct ScanEntry {
@@ -182,7 +193,10 @@ struct ScanEntry {
   uint64_t expires_at_ms = 0;
   ValueType type = ValueType::kString;
   std::vector<ValueEntry> entries = {};  // as in GetResult, if the scan asks for values
-  Context context = {};                  // as in GetResult, if the scan reads one group and asks for values
+  Context context = {};  // as in GetResult, if the scan reads one group or an index, and asks for values
+  // Only the scan of an index sets these two.
+  uint64_t revision = 0;    // as in GetResult
+  std::string cursor = {};  // With this as ScanOptions::after, a scan continues behind this row.
 
   // `auto& [key, values] = entry` binds these two fields, however many others there are.
   template <size_t kField>

@@ -29,10 +29,12 @@ void Committer::on_turn_end() {
   began_at_ = clock_.now();
   committing_.swap(waiting_);
   const auto write = std::make_shared<Write>(Write{store_.take()});
+  observer_.on_batch_closed(write->commit);
   const Commit& commit = write->commit;
   stalls_.on_write_begun(commit.bytes);
   sync_due_at_ = commit.sync ? Time::max() : std::min(sync_due_at_, began_at_ + kBufferedSyncDelay);
-  if (!commit.sync && commit.batch->bytes() <= kBriefBatchBytesMax) return write_briefly(write);
+  if (!commit.sync && !commit.complete && commit.batch->bytes() <= kBriefBatchBytesMax)
+    return write_briefly(write);
   write_on_commit_thread(write);
 }
 
@@ -56,7 +58,11 @@ void Committer::write_on_commit_thread(const std::shared_ptr<Write>& write) {
   jobs_.run(
       Lane::kCommit,
       [write](Engine& engine) {
-        write->status = engine.write(*write->commit.batch, write->commit.sync && !planted(Plant::kSkipFsync));
+        const Commit& commit = write->commit;
+        const Status completed = commit.complete ? commit.complete(engine, *commit.batch) : Status();
+        write->status = completed.ok()
+                            ? engine.write(*commit.batch, commit.sync && !planted(Plant::kSkipFsync))
+                            : completed;
       },
       [this, write] { on_written(write->commit, write->status.value_or(Status())); });
 }

@@ -35,6 +35,8 @@ class Committer {
    public:
     virtual ~Observer() = default;
 
+    // The batch is closed, and will be written next. The observer may set Commit::complete.
+    virtual void on_batch_closed(Commit& commit) = 0;
     // These three functions are called in this order for each batch. on_released() is called once for each
     // message that waited for the batch.
     virtual void on_batch_written(const Commit& commit, Duration took) = 0;

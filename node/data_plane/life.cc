@@ -98,8 +98,14 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); },
                     .bucket_sizes = &replica_.bucket_sizes(),
                     .group_names = &group_names_.known(),
-                    .has_stuck_intents = [this] { return atomic_writes_.has_stuck_intents(); }},
+                    .complete_report =
+                        [this](TransferReport& report) {
+                          report.has_stuck_intents = atomic_writes_.has_stuck_intents();
+                          report.indexes = index_check_.progress();
+                        }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
+      index_check_({coordinator_.view(), store_, coordinator_.puts_refused(), settings.scrub_interval},
+                   opened.index_state_record),
       reads_(
           environment.clock,
           [this](std::function<void(Engine&)> work, std::function<void()> then) {
@@ -289,7 +295,8 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
 
 void Life::on_message(NodeId, ClientAnswer&& answer, MessageOutbox& outbox) {
   if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
-  if (!atomic_writes_.take(answer, moment(), outbox)) coordinator_.on(answer, moment(), outbox);
+  if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox))
+    coordinator_.on(answer, moment(), outbox);
 }
 
 void Life::on_message(NodeId, IntentOverdue&& overdue, MessageOutbox& outbox) {
@@ -298,13 +305,13 @@ void Life::on_message(NodeId, IntentOverdue&& overdue, MessageOutbox& outbox) {
 
 // Takes its time, on a worker. What fails here gives back less disk, and nothing else.
 void Life::on_message(NodeId, ReclaimDisk&& range, MessageOutbox&) {
-  if (range.is_one_leaf && is_reclaiming()) return;  // Only one worker is set aside for compactions.
+  if (range.is_small && is_reclaiming()) return;  // Only one worker is set aside for compactions.
   auto status = std::make_shared<Status>();
   ++reclaims_;
-  if (!range.is_one_leaf) ++reclaims_begun_;
+  if (!range.is_small) ++reclaims_begun_;
   jobs_.run(
       Lane::kRead,
-      [range, status](Engine& engine) { *status = engine.reclaim(Family::kData, range.lower, range.upper); },
+      [range, status](Engine& engine) { *status = engine.reclaim(range.family, range.lower, range.upper); },
       [this, status] {
         --reclaims_;
         if (!status->ok() && converging_) environment_.log.warning("storage", status->message());
@@ -339,7 +346,7 @@ void Life::on_message(NodeId from, Body&& body, MessageOutbox& outbox) {
     if (converging_) convergence_.on(from, std::forward<Body>(body), moment(), outbox);
   } else {
     deliver_to_core(from, std::forward<Body>(body), moment(), outbox, replica_, coordinator_, registers_,
-                    watches_, cuts_, pins_);
+                    watches_, cuts_, pins_, index_reader_, index_scans_);
   }
 }
 
@@ -355,6 +362,8 @@ void Life::on_read(Answer read) {
     replica_.on(std::move(read), moment(), outbox);
   } else if constexpr (std::is_same_v<Answer, SliceRead>) {
     replica_.on(std::move(read), outbox);
+  } else if constexpr (std::is_same_v<Answer, LifeReads::JobDone>) {
+    read.job.then(read.status, moment(), outbox);
   } else if (converging_) {
     convergence_.on(std::move(read), moment(), outbox);
   }
@@ -387,6 +396,7 @@ void Life::on_committed(const Commit& commit) {
   if (!failed_) subscribers_.on_committed(commit, outbox);
   store_.keep_storage_keys(subscribers_.has_groups());
   replica_.on_committed(commit.number, now, wall_now, outbox);
+  index_check_.on_committed(commit.number);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
   perform(outbox);
   if (!failed_ && !store_.loss().ok()) callbacks_.failed(store_.loss());

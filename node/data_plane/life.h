@@ -32,6 +32,9 @@
 #include "replication/convergence/convergence.h"
 #include "replication/coordinator/coordinator.h"
 #include "replication/cuts/cut_keeper.h"
+#include "replication/index/index_check.h"
+#include "replication/index/index_reader.h"
+#include "replication/index/index_scans.h"
 #include "replication/replica/replica.h"
 #include "replication/ring/ring.h"
 #include "replication/watch/subscribers.h"
@@ -85,8 +88,17 @@ class Life final : public DataPlane, private Committer::Observer {
   requires std::is_object_v<Request>  // Only rvalues are taken.
   void on_request(const Arrival& arrival, Request&& request) {
     MessageOutbox outbox;
-    if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
+    if constexpr (std::is_same_v<Request, ClientScrub>) {
+      index_check_.run(arrival.deadline, outbox,
+                       [this, arrival, request](uint64_t corrections, MessageOutbox& later) mutable {
+                         request.index_corrections = corrections;
+                         convergence_.on(arrival, request, later);
+                       });
+    } else if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
       convergence_.on(arrival, request, outbox);
+    } else if constexpr (std::is_same_v<Request, ClientScan>) {
+      request.reads_index() ? index_scans_.on(arrival, std::forward<Request>(request), outbox)
+                            : coordinator_.on(arrival, request, outbox);
     } else {
       coordinator_.on(arrival, std::forward<Request>(request), outbox);
     }
@@ -152,7 +164,8 @@ class Life final : public DataPlane, private Committer::Observer {
 
   // Nothing is under way any more and all that was staged is on disk.
   bool idle() const {
-    return coordinator_.under_way() == 0 && committer_.is_idle() && !reads_.has_waiting_clients();
+    return coordinator_.under_way() == 0 && index_scans_.size() == 0 && committer_.is_idle() &&
+           !reads_.has_waiting_clients();
   }
   bool off_loop() const { return jobs_.is_busy(); }  // something still uses the engine
 
@@ -160,6 +173,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void stop_converging() {
     converging_ = false;
     atomic_writes_.stop_repeating();
+    index_check_.stop();
     engine_->stop_reclaiming();
   }
 
@@ -214,6 +228,7 @@ class Life final : public DataPlane, private Committer::Observer {
   const AtomicWrites& atomic_writes() const { return atomic_writes_; }
   const CutKeeper& cuts() const { return cuts_; }
   const Pins& pins() const { return pins_; }
+  const IndexCheck& index_check() const { return index_check_; }
   const Watches& watches() const { return watches_; }
   const Subscribers& subscribers() const { return subscribers_; }
   const HintStore& hints() const { return hints_; }
@@ -254,6 +269,7 @@ class Life final : public DataPlane, private Committer::Observer {
   template <class Answer>
   void on_read(Answer read);
 
+  void on_batch_closed(Commit& commit) override { index_check_.on_batch_closed(commit); }
   void on_batch_written(const Commit& commit, Duration took) override;
   void on_released(Outgoing&& outgoing) override;
   void on_committed(const Commit& commit) override;
@@ -278,10 +294,15 @@ class Life final : public DataPlane, private Committer::Observer {
   Watches watches_{coordinator_.view(), boot()};
   Subscribers subscribers_;
   CutKeeper cuts_{coordinator_};
+  IndexCheck index_check_;
+  IndexReader index_reader_{coordinator_.view(), wholeness_, index_check_};
+  IndexScans index_scans_{coordinator_};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
   // The coordinator comes next, because the registers and the watches share its view.
-  const std::array<ProtocolCore*, 7> cores_ = {&cuts_,    &coordinator_, &registers_,  &atomic_writes_,
-                                               &watches_, &subscribers_, &convergence_};
+  // The check of the indexes hands scrubs on to convergence, so it must fail them first.
+  const std::array<ProtocolCore*, 10> cores_ = {&cuts_,        &coordinator_, &registers_,   &atomic_writes_,
+                                                &watches_,     &subscribers_, &index_check_, &index_reader_,
+                                                &index_scans_, &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;

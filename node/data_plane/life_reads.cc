@@ -88,6 +88,20 @@ void LifeReads::read_pin(Engine& pin, ReadSlice read, std::function<void(SliceRe
                                    }});
 }
 
+void LifeReads::read(DiskJob job) {
+  auto result = std::make_shared<JobDone>(JobDone{std::move(job)});
+  DiskReads::Read read{[result](Engine& engine) {
+                         result->status = result->job.work(engine);
+                         return Amount::kMuch;
+                       },
+                       [this, result](bool in_time) {
+                         if (!in_time) result->status = passed_over();
+                         on_read_(std::move(*result));
+                       }};
+  if (!result->job.deadline) return reads_.add_in_background(std::move(read));
+  reads_.add_alone(*result->job.deadline, std::move(read));
+}
+
 template <class Answer, class Work>
 void LifeReads::read_in_background(uint64_t ticket, Work work) {
   auto result = std::make_shared<Answer>();

@@ -16,7 +16,11 @@ namespace ringkv {
 
 class LifeReads {
  public:
-  using Found = std::variant<RecordRead, SliceRead, RangeRead, HintRead, HintsRead, TransientRead>;
+  struct JobDone {
+    DiskJob job;
+    Status status = {};
+  };
+  using Found = std::variant<RecordRead, SliceRead, RangeRead, HintRead, HintsRead, TransientRead, JobDone>;
   using OnRead = std::function<void(Found&&)>;
 
   LifeReads(const Clock& clock, DiskReads::Run run, OnRead on_read)
@@ -32,6 +36,8 @@ class LifeReads {
   void read(ReadHint read);
   void read(ReadHints read);
   void read(ReadTransient read);
+
+  void read(DiskJob job);
 
   // See DiskReads.
   void on_turn_end() { reads_.on_turn_end(); }

@@ -15,6 +15,7 @@
 #include "gossip/sync_progress.h"
 #include "replication/consistent/promises.h"
 #include "replication/convergence/bucket_eraser.h"
+#include "replication/index/check_state.h"
 #include "replication/ring/placer.h"
 #include "storage/loss_recovery.h"
 
@@ -118,7 +119,7 @@ std::string describe(const LostRanges& lost) {
   std::string text;
   size_t count = 0;
   for (const OpenedEngine::LostRange& range : lost) {
-    if (range.family == Family::kHints || ++count > kNamedMax) continue;
+    if (range.family == Family::kHints || range.family == Family::kIndexes || ++count > kNamedMax) continue;
     if (!text.empty()) text += ", ";
     text += range.file.empty() ? cat("data (", range.why, ")")
                                : cat("table file ", range.file, " (", range.why, ")");
@@ -165,10 +166,16 @@ Status lose_log(Engine& engine, const Actor& last_life, const RingDescription& r
 }
 
 // The conclusions are drawn: the next start needn't again.
-Status settle(Engine& engine) {
+Status settle(Engine& engine, const LostRanges& lost) {
   const std::unique_ptr<Batch> batch = engine.new_batch();
   batch->erase(Family::kMeta, kLostRangesKey);
   batch->erase(Family::kMeta, kBucketsErasedKey);  // a lost file may have held erasures
+  // Entries may be gone, and older records may be back. Without its saved state, every index is built again.
+  const auto is_of_hints = [](const OpenedEngine::LostRange& range) {
+    return range.family == Family::kHints;
+  };
+  if (!std::all_of(lost.begin(), lost.end(), is_of_hints) && !planted(Plant::kIndexIgnoresDamage))
+    batch->erase(Family::kMeta, kIndexStateKey);
   return engine.write(*batch, true);
 }
 
@@ -215,7 +222,7 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   Result<RecoveredHints> hints = recover_hints(engine);
   if (!hints.ok()) return hints.status();
   if (!opened.lost.empty()) {
-    if (Status status = settle(engine); !status.ok()) return status;
+    if (Status status = settle(engine, opened.lost); !status.ok()) return status;
   }
   const Result<uint64_t> generation = next_generation(engine);
   if (!generation.ok()) return generation.status();
@@ -237,6 +244,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
   if (!sync_progress.ok()) return sync_progress.status();
+  Result<std::string> index_state = read_meta(engine, kIndexStateKey);
+  if (!index_state.ok()) return index_state.status();
   // A recovery from damage forgets the batch numbers. That may also have been the last boot, if it crashed
   // early.
   const bool has_lost_numbers =
@@ -264,7 +273,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .past_boots = std::move(past_boots),
                      .ballot_ceiling = number_from(*ballot_ceiling),
                      .sync_progress_record = *std::move(sync_progress),
-                     .last_batch = last_batch};
+                     .last_batch = last_batch,
+                     .index_state_record = *std::move(index_state)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

@@ -57,6 +57,7 @@ struct OpenedStore {
   std::string sync_progress_record = {};
   // The last batch of the earlier boots. After damage, which has rules of its own, it is the highest number.
   BatchNumber last_batch = 0;
+  std::string index_state_record = {};
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

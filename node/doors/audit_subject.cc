@@ -21,14 +21,22 @@ void add_audit_item(std::string_view item, std::string& list) {
   list += item;
 }
 
+void add_audited_indexes(const Indexes& indexes, std::string& detail) {
+  for (const auto& [name, fields] : indexes)
+    add_audit_item(cat(fields.empty() ? "drop index " : "index ", display_key(name)), detail);
+}
+
 AuditSubject subject_for(const ClientCreateBucket& create) {
   const BucketInfo& bucket = create.bucket;
-  return {.target = bucket.name,
-          .detail = cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ",
-                        bucket.ttl_ms,
-                        bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
-                        bucket.scope == Scope::kLocal ? ", scope local" : "",
-                        bucket.max_bytes == 0 ? "" : cat(", max_bytes ", bucket.max_bytes))};
+  AuditSubject subject{
+      .target = bucket.name,
+      .detail =
+          cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ", bucket.ttl_ms,
+              bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
+              bucket.scope == Scope::kLocal ? ", scope local" : "",
+              bucket.max_bytes == 0 ? "" : cat(", max_bytes ", bucket.max_bytes))};
+  add_audited_indexes(bucket.indexes, subject.detail);
+  return subject;
 }
 
 AuditSubject subject_for(const ClientChangeBucket& request) {
@@ -39,6 +47,7 @@ AuditSubject subject_for(const ClientChangeBucket& request) {
   if (request.change.max_bytes) add_audit_item(cat("max_bytes ", *request.change.max_bytes), subject.detail);
   if (request.change.scope)
     add_audit_item(*request.change.scope == Scope::kLocal ? "scope local" : "scope global", subject.detail);
+  add_audited_indexes(request.change.indexes, subject.detail);
   return subject;
 }
 
@@ -129,8 +138,10 @@ std::string_view audit_action_of(const ClientRequest& request) {
 bool begins_dump(const ClientRequest& request) {
   const auto* scan = std::get_if<ClientScan>(&request.body);
   if (scan == nullptr || !scan->values || !scan->after.empty()) return false;
-  // A range of one group is like a get, and so is an export of one token.
-  if (scan->has_range_options()) return false;
+  // A range of one group or of an index is like a get, and so is an export of one token.
+  if (scan->reads_index() ? !scan->index.equal.empty() || !scan->from.empty() || !scan->until.empty()
+                          : scan->has_range_options())
+    return false;
   return !scan->exported || scan->exported->first_token != scan->exported->last_token;
 }
 

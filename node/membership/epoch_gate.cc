@@ -35,6 +35,10 @@ struct StaleAnswer<ReplicaScan> {
   using Type = ReplicaScanReply;
 };
 template <>
+struct StaleAnswer<IndexRead> {
+  using Type = IndexReadReply;
+};
+template <>
 struct StaleAnswer<ForwardedRequest> {
   using Type = ForwardedReply;
 };
@@ -72,6 +76,7 @@ bool is_request(const PeerMessage& message) {
   if (put != nullptr && (put->source == Source::kHint || put->source == Source::kAntiEntropy)) return false;
   const auto* scan = std::get_if<ReplicaScan>(&message);
   if (scan != nullptr && scan->cut != 0) return false;  // It goes by the ring of its cut.
+  if (planted(Plant::kIndexAnyEpoch) && std::holds_alternative<IndexRead>(message)) return false;
   return std::visit([](const auto& body) { return kIsRequest<std::decay_t<decltype(body)>>; }, message);
 }
 

@@ -10,7 +10,8 @@ namespace {
 
 // Until the members have answered its greeting, a node can't know whether its directory is an older copy.
 bool is_read(const PeerMessage& message) {
-  return std::holds_alternative<ReplicaGet>(message) || std::holds_alternative<ReplicaScan>(message);
+  return std::holds_alternative<ReplicaGet>(message) || std::holds_alternative<ReplicaScan>(message) ||
+         std::holds_alternative<IndexRead>(message);
 }
 
 // Such a copy must not promise, vote or propose either.

@@ -248,6 +248,8 @@ std::vector<BucketInfo> bucket_infos(const RingDescription& ring) {
                      .separator = separator_text(bucket.separator),
                      .scope = bucket.is_local ? Scope::kLocal : Scope::kGlobal,
                      .max_bytes = bucket.max_bytes});
+    for (const IndexDescription& index : bucket.indexes)
+      infos.back().indexes[index.name] = index.field_texts();
   }
   return infos;
 }

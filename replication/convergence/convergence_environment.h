@@ -36,9 +36,9 @@ struct ConvergenceSettings {
   bool is_first_boot = true;  // of its data directory
   // It is called after each round that helps to fill a partition (replication/consistent/promises.h).
   std::function<void(Partition)> raise_fence = {};
-  const BucketSizes* bucket_sizes = nullptr;     // for the TransferReport
-  const GroupsByLeaf* group_names = nullptr;     // for the TransferReport
-  std::function<bool()> has_stuck_intents = {};  // for the TransferReport
+  const BucketSizes* bucket_sizes = nullptr;                  // for the TransferReport
+  const GroupsByLeaf* group_names = nullptr;                  // for the TransferReport
+  std::function<void(TransferReport&)> complete_report = {};  // It adds the work of other cores.
 };
 
 // Counters since the start of this life; `stats` shows them by these names.

@@ -489,8 +489,7 @@ void Rounds::on(const Arrival& arrival, const ClientTransfers&, MessageOutbox& o
   for (const NodeId node : view.cut_off()) report.cut_off_from.push_back(node.value);
   add_fullest_group(environment_, report);
   add_limited_buckets(environment_, report);
-  if (environment_.settings.has_stuck_intents)
-    report.has_stuck_intents = environment_.settings.has_stuck_intents();
+  if (environment_.settings.complete_report) environment_.settings.complete_report(report);
   for (const auto& [id, pull] : pulls_) {
     if (pull.differing() == 0) continue;
     report.transfers.push_back(

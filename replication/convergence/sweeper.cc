@@ -231,7 +231,7 @@ void Sweeper::reclaim_if_due(Time now, MessageOutbox& outbox) {
       storage_key_range(*leaf, *leaf, environment_.view.ring().partitions() * kLeavesPerPartition);
   outbox.send(
       environment_.settings.self,
-      ReclaimDisk{.lower = std::move(range.lower), .upper = std::move(range.upper), .is_one_leaf = true});
+      ReclaimDisk{.lower = std::move(range.lower), .upper = std::move(range.upper), .is_small = true});
 }
 
 void Sweeper::on(const Arrival& arrival, const ClientPurge&, MessageOutbox&) {

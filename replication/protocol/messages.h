@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,7 @@
 #include "base/requests/update_codec.h"
 #include "base/time.h"
 #include "replication/protocol/cut_messages.h"
+#include "replication/protocol/index_messages.h"
 #include "replication/protocol/register_messages.h"
 #include "replication/protocol/watch_messages.h"
 #include "storage/floor_tail.h"
@@ -367,7 +369,8 @@ struct RetiredBatches {
 struct ReclaimDisk {
   std::string lower;
   std::string upper;
-  bool is_one_leaf = false;  // That doesn't count as a rewrite of the store.
+  bool is_small = false;  // The range is one leaf or part of an index, so it is no rewrite of the store.
+  Family family = Family::kData;
 };
 
 // The keys and versions of some leaves, or of some keys; or what the puller lacks of some leaves, told by
@@ -452,6 +455,16 @@ struct EraseRecord {
   RequestNumber request = 0;  // set for a record of a dropped bucket, which is answered by a ReplicaPutAck
 };
 
+struct MessageKinds;
+
+// To the own disk. A worker calls `work`, which may only read. The loop then calls `then` with its result, or
+// with a failure if the deadline has passed first. Without a deadline, the job runs in the background.
+struct DiskJob {
+  std::optional<Time> deadline;
+  std::function<Status(Engine&)> work;
+  std::function<void(const Status&, Moment, Outbox<OneOf<MessageKinds>>&)> then;
+};
+
 // To the door that the request came through.
 struct ClientAnswer {
   Requester requester;
@@ -467,7 +480,8 @@ struct MessageKinds {
                    ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
                    SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
                    RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
-                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply>;
+                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply,
+                   IndexRead, IndexReadReply, DiskJob>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

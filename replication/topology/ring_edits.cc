@@ -46,6 +46,43 @@ Status bucket_exists(const BucketDescription& present, const BucketInfo& wanted)
   return invalid_argument(exists).with_reason(StatusReason::kBucketExists);
 }
 
+// The id depends on the epoch, so an index never meets the entries of a dropped one.
+uint64_t new_index_id(const RingDescription& ring, const BucketDescription& bucket, std::string_view name) {
+  const std::string moment = planted(Plant::kReuseIndexId) ? "" : cat(ring.lineage, " ", ring.epoch);
+  return token_of(sha1_of(cat(moment, " ", bucket.name, " ", name))) >> 1;
+}
+
+// `bucket` is one of the ring's. An index without fields is dropped.
+Status change_indexes(const RingDescription& ring, BucketDescription& bucket, const Indexes& changes) {
+  std::vector<IndexDescription>& indexes = bucket.indexes;
+  std::erase_if(indexes, [&changes](const IndexDescription& index) {
+    const auto change = changes.find(index.name);
+    return change != changes.end() && change->second.empty();
+  });
+  for (const auto& [name, fields] : changes) {
+    if (fields.empty()) continue;
+    Result<IndexDescription> index = parse_index(name, fields);
+    if (!index.ok()) return index.status();
+    if (const IndexDescription* present = bucket.find_index(name)) {
+      if (present->fields == index->fields) continue;
+      std::string texts;
+      for (const std::string& text : present->field_texts())
+        texts += (texts.empty() ? "" : ", ") + display_key(text);
+      return invalid_argument(cat("index ", display_key(name), " exists with other fields (", texts,
+                                  "); drop it first, or choose another name"));
+    }
+    if (indexes.size() == kIndexesOfBucketMax || ring.index_count() >= kIndexesOfClusterMax) {
+      return too_large(cat("index ", display_key(name), " is one too many: a bucket has at most ",
+                           kIndexesOfBucketMax, " indexes, and a cluster ", kIndexesOfClusterMax));
+    }
+    index->id = new_index_id(ring, bucket, name);
+    const auto behind = std::find_if(indexes.begin(), indexes.end(),
+                                     [&](const IndexDescription& other) { return index->name < other.name; });
+    indexes.insert(behind, *std::move(index));
+  }
+  return {};
+}
+
 Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& bucket) {
   if (Status status = check_name("bucket name", bucket.name); !status.ok()) return status;
   if (const BucketDescription* present = ring.find_bucket(bucket.name))
@@ -79,7 +116,11 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
   std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });
-  ring.buckets.insert(behind, made);
+  for (const auto& [name, fields] : bucket.indexes) {
+    if (fields.empty()) return parse_index(name, fields).status();
+  }
+  if (Status status = change_indexes(ring, *ring.buckets.insert(behind, made), bucket.indexes); !status.ok())
+    return status;
   return ring;
 }
 
@@ -118,6 +159,7 @@ Result<RingDescription> with_changed_bucket(RingDescription ring, std::string_vi
       !status.ok())
     return status;
   if (Status status = check_ttl(bucket->ttl_ms); !status.ok()) return status;
+  if (Status status = change_indexes(ring, *bucket, change.indexes); !status.ok()) return status;
   return ring;
 }
 

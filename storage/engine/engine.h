@@ -15,8 +15,8 @@
 
 namespace ringkv {
 
-enum class Family : uint8_t { kData, kDigests, kHints, kMeta };
-inline constexpr int kFamilies = 4;
+enum class Family : uint8_t { kData, kDigests, kHints, kMeta, kIndexes };
+inline constexpr int kFamilies = 5;
 
 // Writes that become visible and durable together or not at all.
 class Batch {
@@ -43,6 +43,8 @@ class Cursor {
   // only on a cursor that walks forward.
   virtual void skip_to(std::string_view from) = 0;
   virtual Status status() const = 0;  // why valid() became false: ok at the end of the range
+  // Counts the marks of erased keys that the cursor has stepped over. Only a compaction removes them.
+  virtual uint64_t erasures_passed() const { return 0; }
 };
 
 enum class Lookup : uint8_t { kFound, kAbsent, kWouldBlock };

@@ -20,6 +20,11 @@ struct StorageKeyParts {
 };
 // Nothing when the bytes can't be a storage key.
 std::optional<StorageKeyParts> parse_storage_key(std::string_view bytes);
+// Returns the bucket of a valid storage key.
+inline std::string_view bucket_in(std::string_view storage_key) {
+  return storage_key.substr(sizeof(Token), storage_key.find('\0', sizeof(Token)) - sizeof(Token));
+}
+
 // The token at a position in the key order. The position may be any string; a short one is padded with zeros.
 Token token_at(std::string_view position);
 

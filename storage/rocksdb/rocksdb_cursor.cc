@@ -1,5 +1,7 @@
 #include "storage/rocksdb/rocksdb_cursor.h"
 
+#include <rocksdb/perf_context.h>
+#include <rocksdb/perf_level.h>
 #include <rocksdb/table_properties.h>
 
 #include "base/check.h"
@@ -10,6 +12,11 @@ namespace ringkv {
 namespace {
 
 constexpr bool kIgnoresErasures = ROCKSDB_MAJOR < 9;
+
+uint64_t erasures_passed_by_thread() {
+  if (rocksdb::GetPerfLevel() < rocksdb::kEnableCount) rocksdb::SetPerfLevel(rocksdb::kEnableCount);
+  return rocksdb::get_perf_context()->internal_delete_skipped_count;
+}
 
 }  // namespace
 
@@ -22,7 +29,8 @@ RocksdbCursor::RocksdbCursor(const Source& source, const Walk& walk)
       upper_slice_(upper_),
       own_snapshot_(&source.database, walk.snapshot == nullptr ? source.database.GetSnapshot() : nullptr),
       snapshot_(walk.snapshot == nullptr ? own_snapshot_.snapshot() : walk.snapshot),
-      near_erasures_(kIgnoresErasures && source.erasures.flushed < source.erasures.begun) {
+      near_erasures_(kIgnoresErasures && source.erasures.flushed < source.erasures.begun),
+      erasures_passed_before_(erasures_passed_by_thread()) {
   rocksdb::ReadOptions options = read_options();
   if (!upper_.empty()) options.iterate_upper_bound = &upper_slice_;
   if (!lower_.empty()) options.iterate_lower_bound = &lower_slice_;
@@ -73,6 +81,10 @@ void RocksdbCursor::pass_erased() {
     looked_up_ = found;
     return;
   }
+}
+
+uint64_t RocksdbCursor::erasures_passed() const {
+  return erasures_passed_by_thread() - erasures_passed_before_;
 }
 
 Status RocksdbCursor::status() const {

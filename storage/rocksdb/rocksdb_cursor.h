@@ -50,6 +50,7 @@ class RocksdbCursor final : public Cursor {
   void next() override;
   void skip_to(std::string_view from) override;
   Status status() const override;
+  uint64_t erasures_passed() const override;
 
  private:
   rocksdb::ReadOptions read_options();
@@ -65,6 +66,7 @@ class RocksdbCursor final : public Cursor {
   rocksdb::ManagedSnapshot own_snapshot_;
   const rocksdb::Snapshot* const snapshot_;
   bool near_erasures_;  // judged after the snapshot was taken, and before the iterator is made
+  const uint64_t erasures_passed_before_;  // by this thread
   std::unique_ptr<rocksdb::Iterator> iterator_;
   rocksdb::Status looked_up_;  // the last key
 };

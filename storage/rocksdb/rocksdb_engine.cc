@@ -71,9 +71,7 @@ class RocksdbBatch final : public Batch {
   }
 
  private:
-  rocksdb::ColumnFamilyHandle* handle(Family family) const {
-    return handles_[static_cast<size_t>(family) + 1];
-  }
+  rocksdb::ColumnFamilyHandle* handle(Family family) const { return handles_[position_of_family(family)]; }
   void keep(const rocksdb::Status& status) {
     if (!status.ok() && status_.ok()) status_ = status;
   }
@@ -225,7 +223,7 @@ class RocksdbEngine final : public Engine {
   };
 
   rocksdb::ColumnFamilyHandle* handle(Family family) const {
-    return open_.handles[static_cast<size_t>(family) + 1];
+    return open_.handles[position_of_family(family)];
   }
 
   // A batch that is written after a stall has two sync marks, and both are true.

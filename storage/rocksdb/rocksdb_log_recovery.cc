@@ -91,9 +91,11 @@ std::string LogRecovery::on_opened() {
   return refused_ ? damage_ : "";  // RocksDB refuses every cut log but a leftover.
 }
 
-// RocksDB's own family has no table files, so none are opened.
+// RocksDB always opens its own family, which holds the indexes. A damaged file of theirs must not fail this.
 Status LogRecovery::read_manifest() {
-  const FlushedDatabase database(tuning_.database, options_.path, {tuning_.families.front()});
+  rocksdb::DBOptions lenient_options = tuning_.database;
+  lenient_options.paranoid_checks = false;
+  const FlushedDatabase database(lenient_options, options_.path, {tuning_.families.front()});
   if (!database.status().ok()) return rocksdb_failure("opening", options_.path, database.status());
   database->GetIntProperty(rocksdb::DB::Properties::kMinLogNumberToKeep, &start_.file_number);
   start_.sequence_max = database->GetLatestSequenceNumber() + 1;

@@ -103,13 +103,11 @@ Result<std::vector<SetAside::Table>> SetAside::live_tables() const {
   for (const rocksdb::LiveFileMetaData& file : files) {
     const auto is_its_own = [&](const auto& family) { return family.name == file.column_family_name; };
     const auto family = std::find_if(tuning_.families.begin(), tuning_.families.end(), is_its_own);
-    const auto position = family - tuning_.families.begin();
-    // RocksDB's own family stays empty; were there anything in it, it would be nothing of ours.
-    if (position == 0 || family == tuning_.families.end()) continue;
+    if (family == tuning_.families.end()) continue;
     tables.push_back({.number = file.file_number,
                       .bytes = file.size,
                       .name = file.relative_filename,
-                      .range = {.family = static_cast<Family>(position - 1),
+                      .range = {.family = family_at_position(family - tuning_.families.begin()),
                                 .first = file.smallestkey,
                                 .last = file.largestkey,
                                 .file = (damaged_ / file.relative_filename).string(),

@@ -16,9 +16,16 @@ namespace ringkv {
 struct RocksdbTuning {
   std::shared_ptr<rocksdb::Cache> block_cache;
   rocksdb::DBOptions database;
-  // RocksDB's own "default", which stays empty, then one for each Family in its order.
+  // In the order of position_of_family().
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
 };
+
+// Family::kIndexes is RocksDB's own family "default", which comes first. Every store has that one already, so
+// an older release can open a store until it has an index.
+constexpr size_t position_of_family(Family family) { return (static_cast<size_t>(family) + 1) % kFamilies; }
+constexpr Family family_at_position(size_t position) {
+  return static_cast<Family>((position + kFamilies - 1) % kFamilies);
+}
 
 bool is_out_of_space(const rocksdb::Status& status);
 

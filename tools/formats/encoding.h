@@ -10,16 +10,13 @@
 #include "ringkv/status.h"
 #include "tools/formats/byte_stream.h"
 #include "tools/formats/options.h"
+#include "util/utf8.h"
 
 namespace ringkv::tools {
 
 inline constexpr std::string_view kUtf8Mark = "\xef\xbb\xbf";
 inline constexpr const char* kNotUtf8 =
     "has bytes that aren't UTF-8; give the file's encoding, such as --encoding windows-1252";
-
-// The length of the longest beginning that is valid UTF-8.
-size_t utf8_length(std::string_view bytes);
-inline bool is_utf8_text(std::string_view bytes) { return utf8_length(bytes) == bytes.size(); }
 
 struct DecodedText {
   std::unique_ptr<ByteStream> stream;  // without a byte order mark

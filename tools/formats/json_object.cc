@@ -103,7 +103,7 @@ Result<JsonObject> JsonObject::parse(std::string_view text) {
   text = without_blanks(text);
   if (!text.starts_with('{')) return not_an_object(text);
   if (SyntaxCheck check; !Json::sax_parse(text, &check)) {
-    if (!is_utf8_text(text)) return invalid_argument(kNotUtf8);
+    if (!is_utf8(text)) return invalid_argument(kNotUtf8);
     return invalid_argument("isn't a JSON object: " + check.error);
   }
   const Result<std::vector<std::string_view>> parts = json_parts(text);

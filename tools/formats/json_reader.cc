@@ -37,7 +37,7 @@ bool has_consul_fields(JsonObject& object) {
 }
 
 bool is_readable(const std::string& bytes) {
-  return is_utf8_text(bytes) && std::none_of(bytes.begin(), bytes.end(), [](unsigned char byte) {
+  return is_utf8(bytes) && std::none_of(bytes.begin(), bytes.end(), [](unsigned char byte) {
            return byte < ' ' && byte != '\t' && !is_line_end(byte);
          });
 }

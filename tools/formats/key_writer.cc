@@ -14,9 +14,7 @@ bool holds_every_key(FileFormat format) {
   return format == FileFormat::kJsonLines || format == FileFormat::kJsonArray;
 }
 
-bool fits_cell(const std::string& bytes) {
-  return is_utf8_text(bytes) && bytes.find('\0') == std::string::npos;
-}
+bool fits_cell(const std::string& bytes) { return is_utf8(bytes) && bytes.find('\0') == std::string::npos; }
 
 // Every usual delimiter is quoted, because a spreadsheet may split at several of them.
 std::string cell_of(const std::string& text, bool force_quotes) {

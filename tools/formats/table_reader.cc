@@ -140,7 +140,7 @@ class TableReader final : public RowReader {
 
   void interpret(TableRow& one) {
     FileRow& row = one.row;
-    if (!is_utf8_text(row.text)) {
+    if (!is_utf8(row.text)) {
       row.fault = invalid_argument(kNotUtf8);
       return;
     }
@@ -231,7 +231,7 @@ Result<std::unique_ptr<RowReader>> open_table(std::unique_ptr<ByteStream> in, co
         "it seems to be text, but neither JSON nor a table; its " + start->rows.front().row.lines.text() +
         " is " + display_key(start->rows.front().row.text) + "; --format or --delimiter says how to read it");
   }
-  if (start->has_header && !is_utf8_text(start->rows.front().row.text))
+  if (start->has_header && !is_utf8(start->rows.front().row.text))
     return invalid_argument(std::string("its header ") + kNotUtf8);
   Result<TableColumns> columns = TableColumns::choose(*start, options);
   if (!columns.ok()) return columns.status();

@@ -57,6 +57,10 @@ class MessageWriter {
     }
   }
 
+  void add(const Field& field, const Indexes& indexes) {
+    for (const auto& [name, fields] : indexes) add_value(field, NamedIndex{name, fields});
+  }
+
   std::string finish() const {
     std::string bytes;
     for (const auto& [number, encoded] : fields_) bytes += encoded;
@@ -183,6 +187,13 @@ class MessageReader {
       while (!packed.at_end() && has_room_for(sizeof(T))) values.push_back(static_cast<T>(packed.varint()));
       if (!packed.ok()) ok_ = false;
     }
+  }
+
+  void take(const Field& field, const Entry& entry, Indexes& indexes) {
+    if (entry.type != WireType::kBytes || !has_room_for(2 * sizeof(NamedIndex))) return;
+    NamedIndex index;
+    take(field, entry, index);
+    indexes[index.name] = std::move(index.fields);
   }
 
   bool has_room_for(size_t bytes) {

@@ -186,6 +186,8 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   message.set_from(scan.from);
   message.set_until(scan.until);
   message.set_reverse(scan.reverse);
+  message.set_index(scan.index.name);
+  for (const std::string& value : scan.index.equal) message.add_equal(value);
   fill_scope(scan.scope, message);
   if (!scan.exported) return;
   wire::ExportRange& range = *message.mutable_exported();
@@ -200,7 +202,8 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
-  if (scan.has_range_options()) request.mutable_routing();
+  if (scan.has_range_options() || scan.reads_index()) request.mutable_routing();
+  if (scan.reads_index()) return fill_scan(scan, *request.mutable_index_scan());
   fill_scan(scan, scan.has_range_options() ? *request.mutable_range() : *request.mutable_scan());
 }
 
@@ -215,6 +218,7 @@ ClientScan body_from(const wire::Scan& message) {
   scan.from = message.from();
   scan.until = message.until();
   scan.reverse = message.reverse();
+  scan.index = {message.index(), {message.equal().begin(), message.equal().end()}};
   scan.scope = {scope_from(message), message.site()};
   return scan;
 }
@@ -437,9 +441,10 @@ void fill(const ClientStatistics& statistics, wire::ClientRequest& request) {
 void fill(const ClientCreateBucket& create, wire::ClientRequest& request) {
   const BucketInfo& bucket = create.bucket;
   if (bucket.separator.empty() && bucket.conflict != "consistent" && bucket.scope != Scope::kLocal &&
-      bucket.max_bytes == 0)
+      bucket.max_bytes == 0 && bucket.indexes.empty())
     return request.set_create_bucket(encode_bucket(bucket));
   request.mutable_routing();
+  if (!bucket.indexes.empty()) return request.set_create_indexed_bucket(encode_bucket(bucket));
   if (bucket.max_bytes != 0) return request.set_create_limited_bucket(encode_bucket(bucket));
   request.set_create_special_bucket(encode_bucket(bucket));
 }
@@ -453,8 +458,10 @@ Result<ClientRequest::Body> create_bucket_from(std::string_view bytes) {
 void fill(const ClientChangeBucket& change, wire::ClientRequest& request) {
   const bool makes_local = change.change.scope == Scope::kLocal;
   const bool limits = change.change.max_bytes.value_or(0) != 0;
-  if (makes_local || limits) request.mutable_routing();
-  wire::ChangeBucket& message = limits        ? *request.mutable_limit_bucket()
+  const bool has_indexes = !change.change.indexes.empty();
+  if (makes_local || limits || has_indexes) request.mutable_routing();
+  wire::ChangeBucket& message = has_indexes   ? *request.mutable_index_bucket()
+                                : limits      ? *request.mutable_limit_bucket()
                                 : makes_local ? *request.mutable_make_bucket_local()
                                               : *request.mutable_change_bucket();
   if (change.change.scope) message.set_is_local(makes_local);
@@ -463,6 +470,11 @@ void fill(const ClientChangeBucket& change, wire::ClientRequest& request) {
   if (change.change.w) message.set_w(*change.change.w);
   if (change.change.ttl_ms) message.set_ttl_ms(*change.change.ttl_ms);
   if (change.change.max_bytes) message.set_max_bytes(*change.change.max_bytes);
+  for (const auto& [name, fields] : change.change.indexes) {
+    wire::Index& index = *message.add_indexes();
+    index.set_name(name);
+    for (const std::string& field : fields) index.add_fields(field);
+  }
 }
 
 ClientChangeBucket body_from(const wire::ChangeBucket& message) {
@@ -472,6 +484,8 @@ ClientChangeBucket body_from(const wire::ChangeBucket& message) {
   if (message.has_ttl_ms()) change.change.ttl_ms = message.ttl_ms();
   if (message.has_max_bytes()) change.change.max_bytes = message.max_bytes();
   change.change.scope = scope_from(message);
+  for (const wire::Index& index : message.indexes())
+    change.change.indexes[index.name()].assign(index.fields().begin(), index.fields().end());
   return change;
 }
 
@@ -500,6 +514,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(body_from(request.scan()));
   if (request.has_range()) return Body(body_from(request.range()));
+  if (request.has_index_scan()) return Body(body_from(request.index_scan()));
   if (request.has_watch()) return Body(body_from(request.watch()));
   if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan(), /*watches_group=*/false));
   if (request.has_watch_group()) return Body(body_from(request.watch_group(), /*watches_group=*/true));
@@ -514,6 +529,8 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_create_bucket()) return create_bucket_from(request.create_bucket());
   if (request.has_create_special_bucket()) return create_bucket_from(request.create_special_bucket());
   if (request.has_create_limited_bucket()) return create_bucket_from(request.create_limited_bucket());
+  if (request.has_create_indexed_bucket()) return create_bucket_from(request.create_indexed_bucket());
+  if (request.has_index_bucket()) return Body(body_from(request.index_bucket()));
   if (request.has_limit_bucket()) return Body(body_from(request.limit_bucket()));
   if (request.has_change_bucket()) return Body(body_from(request.change_bucket()));
   if (request.has_make_bucket_local()) return Body(body_from(request.make_bucket_local()));

@@ -188,6 +188,8 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
     item.set_key(entry.key);
     item.set_expires_at_ms(entry.expires_at_ms);
     if (!entry.context.empty()) item.set_context(entry.context.bytes());
+    item.set_revision(entry.revision);
+    if (!entry.cursor.empty()) item.set_cursor(entry.cursor);
     fill_type(entry, item);
     for (const std::string& value : entry.values) {
       item.add_value_bytes(value.size());
@@ -213,7 +215,9 @@ ScanPage body_from(const wire::Page& message, ValueReader& values) {
     ScanEntry entry{.key = item.key(),
                     .values = values_from(item.value_bytes(), values),
                     .expires_at_ms = item.expires_at_ms(),
-                    .context = Context(item.context())};
+                    .context = Context(item.context()),
+                    .revision = item.revision(),
+                    .cursor = item.cursor()};
     page.entries.push_back(with_type(std::move(entry), item, values));
   }
   return page;

@@ -33,6 +33,8 @@ class HealthClaim;
 class Hello;
 class HintCovered;
 class HintPut;
+class IndexRead;
+class IndexReadReply;
 class JoinAnswer;
 class JoinRequest;
 class PeerState;
@@ -187,6 +189,8 @@ RINGKV_PEER_MESSAGE(RegisterRead);
 RINGKV_PEER_MESSAGE(RegisterReadReply);
 RINGKV_PEER_MESSAGE(PinRequest);
 RINGKV_PEER_MESSAGE(PinReply);
+RINGKV_PEER_MESSAGE(IndexRead);
+RINGKV_PEER_MESSAGE(IndexReadReply);
 
 #undef RINGKV_PEER_MESSAGE
 
@@ -215,5 +219,6 @@ Status append_values(const RegisterPromise& promise, WireCodec&, std::string& ou
 Status append_values(const RegisterAccept& accept, WireCodec&, std::string& out);
 Status append_values(const RegisterReadReply& reply, WireCodec&, std::string& out);
 Status append_values(const PinReply& reply, WireCodec&, std::string& out);
+Status append_values(const IndexReadReply& reply, WireCodec&, std::string& out);
 
 }  // namespace ringkv

@@ -21,7 +21,7 @@ struct PeerMessageKinds {
                    HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice,
                    RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed,
                    RegisterPrepare, RegisterPromise, RegisterAccept, RegisterVote, RegisterRead,
-                   RegisterReadReply, PinRequest, PinReply>;
+                   RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

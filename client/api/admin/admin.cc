@@ -5,6 +5,7 @@
 
 #include "base/requests/client_message.h"
 #include "base/requests/security_requests.h"
+#include "base/ring/index_description.h"
 #include "base/text.h"
 #include "client/api/admin/drop_progress.h"
 #include "client/api/admin/plan_sizes.h"
@@ -36,11 +37,13 @@ Status status_of_change(ClientReply reply, std::string_view feature, std::string
                        verb, "; upgrade all members first"));
 }
 
-Status status_of_limit(ClientReply reply) {
+// Returns the status of a change of a bucket's indexes, or else of its size limit.
+Status status_of_setting(ClientReply reply, const Indexes& indexes) {
   if (!is_from_older_release(reply)) return std::move(reply.status);
   return forbidden(
-      "the node runs a release before 0.4.0, which has no size limits for buckets, so nothing was changed; "
-      "upgrade all members first");
+      cat("the node runs a release before ",
+          indexes.empty() ? "0.4.0, which has no size limits for buckets" : "0.5.0, which has no indexes",
+          ", so nothing was changed; upgrade all members first"));
 }
 
 std::string_view feature_of_bucket(const BucketInfo& bucket) {
@@ -54,11 +57,25 @@ std::string fixed_settings_of(const BucketInfo& bucket) {
   return cat(separator, " and the conflict rule ", display_key(bucket.conflict));
 }
 
+// An index without fields would be dropped by the change, so that is refused first.
+Status add_missing_indexes(Admin& admin, const BucketInfo& present, const Indexes& wanted) {
+  BucketChange change;
+  for (const auto& [name, fields] : wanted) {
+    if (fields.empty()) return parse_index(name, fields).status();
+    const auto known = present.indexes.find(name);
+    if (known == present.indexes.end() || known->second != fields) change.indexes[name] = fields;
+  }
+  return change.indexes.empty() ? Status() : admin.change_bucket(present.name, change);
+}
+
 // Returns nothing if no bucket has that name, and an error if it differs in a setting that can't be changed.
-std::optional<Status> match_bucket(const std::vector<BucketInfo>& buckets, const BucketInfo& wanted) {
+// A bucket that matches gets its missing indexes.
+std::optional<Status> match_bucket(Admin& admin, const std::vector<BucketInfo>& buckets,
+                                   const BucketInfo& wanted) {
   for (const BucketInfo& bucket : buckets) {
     if (bucket.name != wanted.name) continue;
-    if (bucket.separator == wanted.separator && bucket.conflict == wanted.conflict) return Status();
+    if (bucket.separator == wanted.separator && bucket.conflict == wanted.conflict)
+      return add_missing_indexes(admin, bucket, wanted.indexes);
     return invalid_argument(cat("bucket ", display_key(bucket.name), " exists with ",
                                 fixed_settings_of(bucket), ", but the call asks for ",
                                 fixed_settings_of(wanted), "; choose another name"));
@@ -125,7 +142,8 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
 
 Status Admin::create_bucket(const BucketInfo& bucket) {
   ClientReply reply = ask({ClientCreateBucket{bucket}, {}});
-  if (bucket.max_bytes != 0) return status_of_limit(std::move(reply));
+  if (bucket.max_bytes != 0 || !bucket.indexes.empty())
+    return status_of_setting(std::move(reply), bucket.indexes);
   return status_of_change(std::move(reply), feature_of_bucket(bucket), "created");
 }
 
@@ -133,13 +151,13 @@ Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
   // Looking first needs no change of the ring, so it also works while members are down.
   const Result<std::vector<BucketInfo>> before = buckets();
   if (!before.ok()) return before.status();
-  if (const std::optional<Status> match = match_bucket(*before, bucket)) return *match;
+  if (const std::optional<Status> match = match_bucket(*this, *before, bucket)) return *match;
   Status created = create_bucket(bucket);
-  if (created.reason() == StatusReason::kBucketExists) return {};
+  if (created.reason() == StatusReason::kBucketExists && bucket.indexes.empty()) return {};
   if (created.code() != StatusCode::kInvalidArgument) return created;
   // Another program may have created the bucket meanwhile, and releases up to 0.3.0 give no reason.
   const Result<std::vector<BucketInfo>> after = buckets();
-  return after.ok() ? match_bucket(*after, bucket).value_or(created) : created;
+  return after.ok() ? match_bucket(*this, *after, bucket).value_or(created) : created;
 }
 
 Status Admin::drop_bucket(std::string_view name) {
@@ -283,7 +301,8 @@ Status Admin::skew_clock(std::string_view node, std::chrono::milliseconds offset
 
 Status Admin::change_bucket(std::string_view name, const BucketChange& change) {
   ClientReply reply = ask({ClientChangeBucket{std::string(name), change}, {}});
-  if (change.max_bytes.value_or(0) != 0) return status_of_limit(std::move(reply));
+  if (change.max_bytes.value_or(0) != 0 || !change.indexes.empty())
+    return status_of_setting(std::move(reply), change.indexes);
   return status_of_change(std::move(reply), "local buckets");
 }
 

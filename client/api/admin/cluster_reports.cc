@@ -122,6 +122,7 @@ ScrubOfAll together(const Asked<ScrubReport>& asked) {
     all.sum.records += report.records;
     all.sum.wrong_leaves += report.wrong_leaves;
     all.sum.busy_leaves += report.busy_leaves;
+    all.sum.index_corrections += report.index_corrections;
     add_named(member, report.problems, all.sum.problems);
   }
   all.unknown = names_of(asked.unanswered);

@@ -4,7 +4,8 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
-#include <string_view>
+
+#include "util/utf8.h"
 
 namespace ringkv {
 
@@ -13,15 +14,6 @@ using Json = nlohmann::ordered_json;
 // Text from a node may quote any bytes. Those that are not UTF-8 are replaced, where the default is to throw.
 inline std::string one_line(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
-inline bool is_utf8(std::string_view bytes) {
-  try {
-    (void)Json(bytes).dump();
-    return true;
-  } catch (const Json::type_error&) {
-    return false;
-  }
 }
 
 }  // namespace ringkv

@@ -48,6 +48,8 @@ Json value_json(const std::vector<T>& values, Form form = Form::kPlain, Shown do
   return list;
 }
 
+Json value_json(const Indexes& indexes, Form, Shown) { return indexes; }
+
 void add_bytes_field(const std::string& name, const std::string& bytes, Json& json) {
   if (bytes.empty()) return;
   if (is_utf8(bytes)) json[name] = bytes;

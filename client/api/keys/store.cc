@@ -92,14 +92,17 @@ ClientRequest scan_request(const ScanOptions& options) {
                   .from = options.from,
                   .until = options.until,
                   .reverse = options.reverse,
-                  .scope = {options.scope}};
+                  .scope = {options.scope},
+                  .index = options.index};
   const auto wait_ms = static_cast<uint64_t>(options.wait.count());
   if (wait_ms == 0) return {std::move(scan), timeout_from(options.timeout)};
   return {ClientWaitingScan{std::move(scan), wait_ms}, timeout_from(options.timeout)};
 }
 
-Result<ScanPage> scan_page_from(ClientReply reply) {
+Result<ScanPage> scan_page_from(ClientReply reply, bool of_index) {
   if (!is_from_older_release(reply)) return result_from<ScanPage>(std::move(reply));
+  if (of_index)
+    return forbidden("the node runs a release before 0.5.0, which has no indexes; upgrade all members");
   return invalid_argument(
       "a scan with from, until or reverse needs an ordered bucket, and the node runs a release before 0.3.0, "
       "which has none; after an upgrade of all members, `kvctl bucket create NAME --separator /` creates "
@@ -218,11 +221,14 @@ Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
 
 Result<ScanPage> Store::scan(const ScanOptions& options) {
   return scan_page_from(
-      await_reply(*this, [&](auto done) { submit(scan_request(options), std::move(done)); }));
+      await_reply(*this, [&](auto done) { submit(scan_request(options), std::move(done)); }),
+      !options.index.name.empty());
 }
 
 WaitHandle Store::scan(const ScanOptions& options, Callback<ScanPage> done) {
-  auto on_reply = [done = std::move(done)](ClientReply reply) { done(scan_page_from(std::move(reply))); };
+  auto on_reply = [done = std::move(done), of_index = !options.index.name.empty()](ClientReply reply) {
+    done(scan_page_from(std::move(reply), of_index));
+  };
   if (options.wait.count() != 0) return submit_wait(scan_request(options), std::move(on_reply));
   submit(scan_request(options), std::move(on_reply));
   return {};

@@ -1,0 +1,110 @@
+#include "replication/index/check_step.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "base/text.h"
+#include "storage/record/storage_key.h"
+
+namespace ringkv {
+namespace {
+
+// The commit thread derives each suspect again, and other writes wait meanwhile.
+constexpr size_t kSuspectsOfStep = 256;
+constexpr size_t kBytesOfStep = size_t{512} << 10;
+// A look-up may have to wait for the disk, so it counts as this many bytes.
+constexpr size_t kBytesOfLookUp = size_t{1} << 10;
+
+class CheckStep {
+ public:
+  CheckStep(Engine& engine, const IndexedBuckets& buckets, const CheckState& state, CheckFindings& findings)
+      : engine_(engine), buckets_(buckets), state_(state), findings_(findings) {}
+
+  Status run() {
+    const bool of_records = state_.walk == CheckWalk::kRecords;
+    const std::unique_ptr<Cursor> cursor =
+        engine_.seek(of_records ? Family::kData : Family::kIndexes, state_.position, "");
+    for (; cursor->valid() && bytes_ < kBytesOfStep && findings_.suspects.size() < kSuspectsOfStep;
+         cursor->next()) {
+      bytes_ += cursor->key().size() + cursor->value().size();
+      Status status = of_records ? check_record(cursor->key(), cursor->value()) : check_entry(cursor->key());
+      if (!status.ok()) return status;
+    }
+    if (cursor->valid()) findings_.next = cursor->key();
+    return cursor->valid() ? Status() : cursor->status();
+  }
+
+ private:
+  Status check_record(std::string_view storage_key, std::string_view record) {
+    const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+    const auto named = parts ? buckets_.find(parts->bucket) : buckets_.end();
+    if (!parts || named == buckets_.end()) return {};
+    const BucketDescription& bucket = named->second;
+    const std::vector<ValueFields> values = values_in_record(bucket, record);
+    if (values.empty()) return {};
+    const IndexEntries entries = entries_of(bucket, values, storage_key);
+    bool is_building = false;
+    for (const IndexDescription& index : bucket.indexes) {
+      count(index, parts->key, values.front(), entries);
+      is_building = is_building || !state_.ready.contains(index.id);
+    }
+    if (is_building) {
+      if (!entries.empty()) findings_.suspects.push_back({std::string(storage_key), ""});
+      return {};
+    }
+    for (const std::string& entry : entries) {
+      std::string value;
+      const Result<Lookup> found = engine_.get_in_passing(Family::kIndexes, entry, value);
+      if (!found.ok()) return found.status();
+      bytes_ += kBytesOfLookUp;
+      if (*found == Lookup::kAbsent) findings_.suspects.push_back({std::string(storage_key), entry});
+    }
+    return {};
+  }
+
+  void count(const IndexDescription& index, std::string_view key, const ValueFields& value,
+             const IndexEntries& entries) {
+    IndexCounts& counts = findings_.counts[index.id];
+    ++counts.keys;
+    const std::string prefix = entry_prefix(index.id);
+    const auto first = entries.lower_bound(prefix);
+    if ((first != entries.end() && first->starts_with(prefix)) || counts.skipped++ > 0) return;
+    counts.skipped_key = display_key(key);
+    counts.why_skipped = value.why_skipped(index);
+  }
+
+  Status check_entry(std::string_view entry) {
+    const std::string storage_key = storage_key_of(entry);
+    const Result<DueEntries> due = read_due_entries(engine_, buckets_, storage_key);
+    if (!due.ok()) return due.status();
+    bytes_ += kBytesOfLookUp + due->record_bytes;
+    if (!due->entries.contains(entry)) findings_.suspects.push_back({storage_key, std::string(entry)});
+    return {};
+  }
+
+  // Returns an empty key if the entry belongs to no index.
+  std::string storage_key_of(std::string_view entry) const {
+    for (const auto& [stored_name, bucket] : buckets_) {
+      for (const IndexDescription& index : bucket.indexes) {
+        if (const std::optional<EntryTarget> target = target_of_entry(index, entry))
+          return storage_key(target->token, stored_name, target->key);
+      }
+    }
+    return {};
+  }
+
+  Engine& engine_;
+  const IndexedBuckets& buckets_;
+  const CheckState& state_;
+  CheckFindings& findings_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace
+
+Status run_check_step(Engine& engine, const IndexedBuckets& buckets, const CheckState& state,
+                      CheckFindings& findings) {
+  return CheckStep(engine, buckets, state, findings).run();
+}
+
+}  // namespace ringkv

@@ -1,0 +1,90 @@
+#include "replication/index/entries.h"
+
+#include <utility>
+
+#include "base/plants.h"
+#include "replication/atomic/intent.h"
+#include "replication/index/terms.h"
+#include "storage/record/record_codec.h"
+#include "storage/record/storage_key.h"
+#include "storage/typed/typed_state.h"
+
+namespace ringkv {
+namespace {
+
+void add_value_of(const BucketDescription& bucket, const Version& version, std::vector<ValueFields>& values) {
+  if (version.kind == VersionKind::kTombstone || version.expires_at_ms == kMarkerExpiryMs) return;
+  if (version.expires_at_ms != 0 && planted(Plant::kIndexByClock)) return;
+  if (version.kind == VersionKind::kValue)
+    return values.push_back(ValueFields::of_json(bucket.indexes, version.value));
+  // An update such as a new expiry turns a string into a cell, which gets still show as that string.
+  const Result<TypedState> state = state_of(version);
+  if (!state.ok()) return;
+  const Value value = value_of(*state);
+  values.push_back(
+      value.type == ValueType::kString
+          ? ValueFields::of_json(bucket.indexes, value.bytes)
+          : ValueFields::of_typed(bucket.indexes, value.type, value.entries, bucket.is_consistent()));
+}
+
+}  // namespace
+
+std::string entry_prefix(uint64_t index) {
+  std::string prefix;
+  ByteWriter(prefix).u64(__builtin_bswap64(index));
+  return prefix;
+}
+
+std::vector<ValueFields> values_in_record(const BucketDescription& bucket, std::string_view record) {
+  std::vector<ValueFields> values;
+  if (record.empty()) return values;
+  const Result<Record> decoded = decode_record(record);
+  if (!decoded.ok()) return values;
+  for (const Version& version : decoded->versions) {
+    if (!has_intent(version) || !planted(Plant::kIndexIntentOnly)) add_value_of(bucket, version, values);
+    if (has_intent(version) && !planted(Plant::kIndexIgnoresIntent)) {
+      const std::optional<Version> next =
+          settled_version(version, {AtomicStep::Kind::kApply, intent_holder(version)});
+      if (next) add_value_of(bucket, *next, values);
+    }
+    if (planted(Plant::kIndexFirstSibling)) break;
+  }
+  return values;
+}
+
+std::optional<std::string> entry_of(const IndexDescription& index, const ValueFields& value, Token token,
+                                    std::string_view key) {
+  std::string entry = entry_prefix(index.id);
+  if (!value.append_terms(index, entry)) return std::nullopt;
+  ByteWriter(entry).u64(__builtin_bswap64(token));
+  entry += key;
+  return entry;
+}
+
+IndexEntries entries_of(const BucketDescription& bucket, const std::vector<ValueFields>& values,
+                        std::string_view storage_key) {
+  IndexEntries entries;
+  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+  if (!parts) return entries;
+  for (const IndexDescription& index : bucket.indexes) {
+    for (const ValueFields& value : values) {
+      if (std::optional<std::string> entry = entry_of(index, value, parts->token, parts->key))
+        entries.insert(*std::move(entry));
+    }
+  }
+  return entries;
+}
+
+std::optional<EntryTarget> target_of_entry(const IndexDescription& index, std::string_view entry) {
+  if (!entry.starts_with(entry_prefix(index.id))) return std::nullopt;
+  entry.remove_prefix(sizeof index.id);
+  for (const IndexField& field : index.fields) {
+    const std::optional<size_t> length = term_length(field, entry);
+    if (!length) return std::nullopt;
+    entry.remove_prefix(*length);
+  }
+  if (entry.size() <= sizeof(Token)) return std::nullopt;
+  return EntryTarget{token_at(entry), entry.substr(sizeof(Token))};
+}
+
+}  // namespace ringkv

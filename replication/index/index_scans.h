@@ -1,0 +1,71 @@
+// Coordinates the scans of indexes (docs/internals/indexes.md). For each page it asks all members for their
+// entries, waits for a read quorum of every partition, and then gets the keys.
+//
+// This core does no I/O. All calls happen on the loop thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "replication/coordinator/coordinator.h"
+#include "replication/coordinator/owner_failures.h"
+#include "replication/index/index_page.h"
+
+namespace ringkv {
+
+class IndexScans final : public ProtocolCore {
+ public:
+  explicit IndexScans(Coordinator& coordinator)
+      : coordinator_(coordinator), environment_(coordinator.environment()) {}
+
+  void on(const Arrival& arrival, ClientScan request, MessageOutbox& outbox);
+  void on(IndexReadReply reply, Moment moment, MessageOutbox& outbox);
+  // Returns false if the answer is for another core.
+  bool take(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox);
+
+  void tick(Moment moment, MessageOutbox& outbox) override;
+  Time tick_due_at() const override { return scans_.empty() ? Time::max() : Time::min(); }
+  // Every page begins again.
+  void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) override;
+  void set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) override;
+  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) override;
+  void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
+
+  size_t size() const { return scans_.size(); }
+
+ private:
+  // One try at a page. Each try has a request number of its own, so a late answer finds nobody.
+  struct Scan {
+    Arrival arrival;
+    ClientScan request;
+    IndexQuestion question = {};
+    RequestScope scope = {};
+    std::set<NodeId> awaited = {};
+    std::vector<IndexReadReply> replies = {};  // the good ones
+    OwnerFailures failures = {};
+    bool met_build = false;
+    bool met_other_ring = false;
+    std::optional<Time> again_at = {};
+    std::optional<IndexPage> page = {};  // It is there once enough members have answered.
+  };
+  using Table = std::map<RequestNumber, Scan>;
+
+  void begin(const Arrival& arrival, ClientScan request, Moment moment, MessageOutbox& outbox);
+  void begin_again(Table::iterator at, Moment moment, MessageOutbox& outbox);
+  void ask_members(RequestNumber number, Scan& scan, MessageOutbox& outbox) const;
+  std::optional<Partition> partition_without_quorum(const Scan& scan, const std::set<NodeId>& members);
+  void judge_replies(Table::iterator at, Moment moment, MessageOutbox& outbox);
+  Status shortfall(Scan& scan, Partition partition) const;
+  void get_next_keys(Table::iterator at, Moment moment, MessageOutbox& outbox);
+  void answer(const Arrival& arrival, Result<ScanPage> page, Time now, MessageOutbox& outbox);
+
+  Coordinator& coordinator_;
+  RequestEnvironment& environment_;
+  Table scans_;
+  // One partition for each different set of owners. It is filled when a ring first needs it.
+  std::vector<Partition> typical_partitions_;
+};
+
+}  // namespace ringkv
