@@ -23,13 +23,13 @@ void write_index_counts(ByteWriter& out, const std::map<uint64_t, IndexCounts>& 
   }
 }
 
-std::string read_any_string(ByteReader& in) { return std::string(in.string(in.rest().size())); }
+std::string read_state_text(ByteReader& in) { return std::string(in.string(in.rest().size())); }
 
 std::map<uint64_t, IndexCounts> read_index_counts(ByteReader& in) {
   std::map<uint64_t, IndexCounts> all;
   for (size_t left = in.count(sizeof(uint64_t)); left > 0; --left) {
     const uint64_t id = in.u64();
-    all[id] = {in.varint(), in.varint(), read_any_string(in), read_any_string(in)};
+    all[id] = {in.varint(), in.varint(), read_state_text(in), read_state_text(in)};
   }
   return all;
 }
@@ -68,7 +68,7 @@ CheckState decode_check_state(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.u8() != kCheckStateVersion) return {};
   CheckState state{read_index_counts(in), read_index_counts(in), read_check_walk(in),
-                   read_any_string(in),   read_check_walk(in),   in.varint()};
+                   read_state_text(in),   read_check_walk(in),   in.varint()};
   if (!in.finished()) return {};
   return state;
 }

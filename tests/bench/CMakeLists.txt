@@ -9,6 +9,10 @@ add_executable(rounds_bench EXCLUDE_FROM_ALL rounds_bench.cc)
 target_include_directories(rounds_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(rounds_bench PRIVATE ringkv GTest::gtest)
 
+add_executable(index_bench EXCLUDE_FROM_ALL index_bench.cc)
+target_include_directories(index_bench PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(index_bench PRIVATE ringkv)
+
 find_package(SQLite3 QUIET)
 if(SQLite3_FOUND)
   add_executable(embedded_bench EXCLUDE_FROM_ALL embedded_bench.cc)

@@ -248,14 +248,25 @@ TEST(RingDescription, ASizeLimitNeedsFormat10AndIsHiddenFromClients) {
   EXPECT_TRUE(ring_for_clients(ring) == ring_for_clients(two_nodes()));
 }
 
+TEST(RingDescription, AnIndexNeedsFormat11AndIsHiddenFromClients) {
+  RingDescription ring = two_nodes();
+  ring.buckets.back().indexes = {{"by-age", {{"status", false}, {"created", true}}, 7}};
+
+  const std::string bytes = encode_ring_description(ring);
+
+  EXPECT_EQ(bytes[0], 11);
+  EXPECT_TRUE(*decode_ring_description(bytes) == ring);
+  EXPECT_TRUE(ring_for_clients(ring) == ring_for_clients(two_nodes()));
+}
+
 TEST(RingDescription, RefusesAnotherFormatWithBothNumbers) {
   std::string bytes = encode_ring_description(two_nodes());
-  bytes[0] = 11;
+  bytes[0] = 12;
 
   const Result<RingDescription> decoded = decode_ring_description(bytes);
 
   ASSERT_FALSE(decoded.ok());
-  EXPECT_EQ(decoded.status().message(), "ring description: format 11, this build reads 1 to 10");
+  EXPECT_EQ(decoded.status().message(), "ring description: format 12, this build reads 1 to 11");
 }
 
 TEST(RingDescription, TruncatedOrExtendedBytesAreCorrupt) {

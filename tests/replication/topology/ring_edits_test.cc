@@ -18,6 +18,32 @@ TEST(RingEdits, ANewBucketTakesItsPlaceInOrderOfName) {
   EXPECT_TRUE(decode_ring_description(encode_ring_description(ring)).ok());
 }
 
+TEST(RingEdits, AddingOrDroppingAnIndexTwiceChangesNothing) {
+  const RingEdit add = changed_bucket("", {.indexes = {{"i", {"a", "n:number"}}}});
+  const RingEdit drop = changed_bucket("", {.indexes = {{"i", {}}}});
+  RingDescription ring = *add(ring_of_one());
+  ++ring.epoch;
+
+  EXPECT_EQ(bucket_infos(ring).front().indexes, (Indexes{{"i", {"a", "n:number"}}}));
+  EXPECT_TRUE(*add(ring) == ring);
+  EXPECT_EQ(drop(*drop(ring))->index_count(), 0U);
+  EXPECT_NE(add(*drop(ring))->buckets.front().indexes.front().id, ring.buckets.front().indexes.front().id);
+  EXPECT_EQ(changed_bucket("", {.indexes = {{"i", {"a"}}}})(ring).status().message(),
+            "index 'i' exists with other fields ('a', 'n:number'); drop it first, or choose another name");
+}
+
+TEST(RingEdits, ABucketHasEightIndexesAndAClusterHas256) {
+  Indexes eight;
+  for (int i = 0; i < 8; ++i) eight[std::to_string(i)] = {"a"};
+  RingDescription ring = *new_bucket({.name = "b0", .indexes = eight})(ring_of_one());
+  EXPECT_EQ(changed_bucket("b0", {.indexes = {{"9", {"a"}}}})(ring).status().code(), StatusCode::kTooLarge);
+
+  for (int i = 1; i < 32; ++i) ring = *new_bucket({.name = "b" + std::to_string(i), .indexes = eight})(ring);
+
+  EXPECT_TRUE(decode_ring_description(encode_ring_description(ring)).ok());
+  EXPECT_EQ(changed_bucket("", {.indexes = {{"9", {"a"}}}})(ring).status().code(), StatusCode::kTooLarge);
+}
+
 TEST(RingEdits, AWrongBucketIsRefusedByName) {
   const RingDescription ring = *new_bucket({.name = "b"})(ring_of_one());
   const auto code = [&](const BucketInfo& bucket) { return new_bucket(bucket)(ring).status().code(); };

@@ -70,9 +70,9 @@ TEST(ReleasedReports, OfTheClusterKeepTheirNumbersAndNames) {
             R"("members":[{"name":"name","id":"0000000000000002","rack":"rack","weight":4.5,)"
             R"("status":"status","site":null,"host":null}],"lineage":20,"stage":"stage",)"
             R"("steps":["steps"],"waiting":["waiting"],"owners":["owners"],"sites":[]})");
-  EXPECT_EQ(
-      to_json(released<std::vector<BucketInfo>>(kBuckets)),
-      R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5,"scope":"global","max_bytes":0}])");
+  EXPECT_EQ(to_json(released<std::vector<BucketInfo>>(kBuckets)),
+            R"([{"name":"name","conflict":"conflict","r":3,"w":4,"ttl_ms":5,"scope":"global",)"
+            R"("max_bytes":0,"indexes":{}}])");
   EXPECT_EQ(to_json(released<ForceReport>(kForce)),
             R"({"forced":true,"lineage":2,"epoch":3,"survivors":["survivors"],"lost":["lost"],)"
             R"("partitions":6,"without_copy":[7],"fewer_than_needed":8,"ends":"ends",)"
@@ -92,8 +92,8 @@ TEST(ReleasedReports, OfOneMemberKeepTheirNumbersAndNames) {
   EXPECT_EQ(to_json(PurgeOfAll{released<PurgeReport>(kPurge)}),
             R"({"erased":1,"blocked":2,"blocked_by":["blocked_by"],"partial":false,"unknown":[]})");
   EXPECT_EQ(to_json(ScrubOfAll{released<ScrubReport>(kScrub)}),
-            R"({"partitions":1,"records":2,"wrong_leaves":3,"busy_leaves":5,"problems":["problems"],)"
-            R"("partial":false,"unknown":[]})");
+            R"({"partitions":1,"records":2,"wrong_leaves":3,"busy_leaves":5,"index_corrections":0,)"
+            R"("problems":["problems"],"partial":false,"unknown":[]})");
   EXPECT_EQ(to_json(TransfersOfAll{{released<TransferReport>(kTransfers)}}),
             R"({"members":[{"name":"node","bytes_per_second":2,"throttle":3,"strained":true,)"
             R"("taken_in":5,"paused":"paused","to_take_over":7,"taken_over":8,"to_refill":9,)"
