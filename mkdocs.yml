@@ -34,6 +34,7 @@ nav:
       - docs/locks.md
       - docs/data-types.md
       - docs/ordered.md
+      - docs/indexes.md
       - docs/watch.md
       - docs/http.md
       - docs/redis.md
@@ -74,6 +75,7 @@ nav:
       - docs/internals/registers.md
       - docs/internals/atomic.md
       - docs/internals/cuts.md
+      - docs/internals/indexes.md
       - docs/internals/watches.md
       - docs/internals/anti-entropy.md
       - docs/internals/ring-changes.md
