@@ -71,7 +71,7 @@ class WholeCluster(AdminCase):
 
     def test_a_bucket_is_created_and_changed(self):
         bucket = {"name": "carts", "conflict": "lww", "r": 1, "w": 0, "ttl_ms": 1_800_000, "scope": "global",
-                  "max_bytes": 0}
+                  "max_bytes": 0, "indexes": {}}
         epoch = self.get("/v1/status")["epoch"]
         created = self.ask("POST", "/v1/buckets", {"name": "carts", "conflict": "lww", "r": 1, "ttl": "30m"}, 201)
         self.assertEqual(created, bucket)

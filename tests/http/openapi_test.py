@@ -141,6 +141,17 @@ class Answers(unittest.TestCase):
         self.check(200, "DELETE", "/v1/kv/a/1?bucket=mail")
         self.check(200, "POST", target, json={"prefix_b64": "YS8=", "after": after})
 
+    def check_indexes(self):
+        self.check(201, "POST", "/v1/buckets",
+                   json={"name": "issues", "conflict": "consistent", "indexes": {"old": ["a"]}})
+        for key, value in (("listed", '{"n": 1}'), ("skipped", "text")):
+            self.check(200, "PUT", f"/v1/kv/{key}?bucket=issues", value)
+        self.check(200, "PATCH", "/v1/buckets/issues", json={"indexes": {"by-n": ["n:number"]}})
+        wait_until(lambda: request(self.node, "GET", "/v1/keys?bucket=issues&index=by-n").status == 200, "the build")
+        self.check(200, "GET", "/v1/keys?bucket=issues&index=by-n&equal=[1]&values=true")
+        self.check(400, "GET", "/v1/keys?bucket=issues&index=none")
+        self.check(200, "GET", "/v1/transfers")
+
     def check_updates(self):
         for key, op in (("counter", {"op": "incr", "by": "2"}), ("hash", {"op": "hset", "field": "f", "value": "v"}),
                         ("set", {"op": "sadd", "member_b64": "/w=="})):
@@ -254,6 +265,7 @@ class Answers(unittest.TestCase):
             self.check_updates()
             self.check_ranges_and_waits()
             self.check_conditions()
+            self.check_indexes()
             self.check_atomic()
             self.check_reports()
             self.check_refusals()

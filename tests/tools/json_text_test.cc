@@ -52,11 +52,12 @@ TEST(JsonText, AGetInAnOrderedBucketHasTheTokenOfItsGroup) {
 
 TEST(JsonText, ASeparatorIsTextOnlyWhenItIsUtf8) {
   const std::string settings = R"({"name":"b","conflict":"siblings","r":0,"w":0,"ttl_ms":0)";
-  EXPECT_EQ(bucket_json({.name = "b"}), settings + R"(,"scope":"global","max_bytes":0})");
-  EXPECT_EQ(bucket_json({.name = "b", .separator = "/"}),
-            settings + R"(,"separator":"/","separator_b64":"Lw==","scope":"global","max_bytes":0})");
+  EXPECT_EQ(bucket_json({.name = "b"}), settings + R"(,"scope":"global","max_bytes":0,"indexes":{}})");
+  EXPECT_EQ(
+      bucket_json({.name = "b", .separator = "/"}),
+      settings + R"(,"separator":"/","separator_b64":"Lw==","scope":"global","max_bytes":0,"indexes":{}})");
   EXPECT_EQ(bucket_json({.name = "b", .separator = "\xff"}),
-            settings + R"(,"separator_b64":"/w==","scope":"global","max_bytes":0})");
+            settings + R"(,"separator_b64":"/w==","scope":"global","max_bytes":0,"indexes":{}})");
 }
 
 TEST(JsonText, ABucketNamesItsScope) {

@@ -1,5 +1,7 @@
 #include "client/api/json/json_entries.h"
 
+#include <optional>
+
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "client/api/json/json_document.h"
@@ -35,7 +37,10 @@ void write_scan_fields(JsonWriter& out, const ScanEntry& entry, bool with_values
     out.end_array();
   }
   if (!entry.context.empty()) out.field("context").base64_text(entry.context.bytes());
-  if (const auto revision = revision_in(entry.context.bytes())) out.field("revision").number(*revision);
+  // The row of an index has a revision even without its context.
+  const std::optional<uint64_t> revision =
+      entry.revision != 0 ? entry.revision : revision_in(entry.context.bytes());
+  if (revision) out.field("revision").number(*revision);
   if (entry.expires_at_ms != 0) out.field("expires_at").text(utc_text(entry.expires_at_ms));
   write_type_fields(out, entry.type, entry.entries);
 }

@@ -237,6 +237,8 @@ std::string error_json(const Status& status) {
   if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
   if (status.reason() == StatusReason::kBucketFull) error["reason"] = "BUCKET_FULL";
   if (status.reason() == StatusReason::kOutOfBounds) error["reason"] = "OUT_OF_BOUNDS";
+  if (status.reason() == StatusReason::kNoSuchIndex) error["reason"] = "NO_SUCH_INDEX";
+  if (status.reason() == StatusReason::kIndexBuilding) error["reason"] = "INDEX_BUILDING";
   if (status.code() == StatusCode::kConditionFailed) error["revision"] = status.revision();
   if (const std::optional<size_t> index = status.index()) error["index"] = *index;
   return one_line({{"error", error}});

@@ -1,5 +1,6 @@
 #include "node/doors/http/bucket_routes.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -33,6 +34,29 @@ std::optional<uint64_t> max_bytes_of_body(JsonFields& fields) {
   if (const Result<uint64_t> bytes = parse_size(*text); bytes.ok() && *bytes != 0) return *bytes;
   return fields.refuse(
       "max_size", cat("must be none or a size from 1 to 9000TB, such as 10GiB, not ", display_key(*text)));
+}
+
+// The node checks the names and the fields. A dropped index has no fields in the result.
+Indexes indexes_of_body(JsonFields& fields, bool may_drop) {
+  Indexes indexes;
+  const nlohmann::json* given = fields.find("indexes");
+  if (given == nullptr) return indexes;
+  if (!given->is_object()) {
+    fields.refuse("indexes", R"(must be an object, such as {"by-age": ["status", "created:number"]})");
+    return indexes;
+  }
+  const auto is_text = [](const nlohmann::json& field) { return field.is_string(); };
+  for (auto index = given->begin(); index != given->end(); ++index) {
+    std::vector<std::string>& texts = indexes[index.key()];
+    if (index->is_array() && !index->empty() && std::all_of(index->begin(), index->end(), is_text)) {
+      index->get_to(texts);
+    } else if (!may_drop || !index->is_null()) {
+      fields.refuse("indexes", cat("must give index ", display_key(index.key()),
+                                   R"( an array of 1 to 3 strings, such as ["status"])",
+                                   may_drop ? ", or null to drop it" : ""));
+    }
+  }
+  return indexes;
 }
 
 // The node checks r and w against the number of copies.
@@ -70,7 +94,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
                     .ttl_ms = settings.ttl_ms.value_or(0),
                     .separator = separator_of_body(fields),
                     .scope = settings.scope.value_or(Scope::kGlobal),
-                    .max_bytes = settings.max_bytes.value_or(0)};
+                    .max_bytes = settings.max_bytes.value_or(0),
+                    .indexes = indexes_of_body(fields, /*may_drop=*/false)};
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
   if (bucket.conflict != "siblings" && bucket.conflict != "lww" && bucket.conflict != "consistent")
     fields.refuse("conflict", cat("must be siblings, lww or consistent, not ", display_key(bucket.conflict)));
@@ -90,7 +115,8 @@ std::string changed_bucket_json(const std::string& name, const ClientReply& repl
 }
 
 void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
-  const BucketChange change = bucket_settings_of(fields);
+  BucketChange change = bucket_settings_of(fields);
+  change.indexes = indexes_of_body(fields, /*may_drop=*/true);
   if (fields.find("conflict") != nullptr)
     fields.refuse("conflict", "can't be changed once the bucket exists");
   if (fields.bytes("separator")) {
@@ -99,8 +125,10 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
                   "with kvctl dump and kvctl load");
   }
   if (call->failed(fields.status())) return;
-  if (!change.r && !change.w && !change.ttl_ms && !change.scope && !change.max_bytes)
-    return call->fail(invalid_argument("the body changes nothing: give r, w, ttl, scope or max_size"));
+  if (!change.r && !change.w && !change.ttl_ms && !change.scope && !change.max_bytes &&
+      change.indexes.empty())
+    return call->fail(
+        invalid_argument("the body changes nothing: give r, w, ttl, scope, max_size or indexes"));
   make_change(call, ClientChangeBucket{call->tail, change}, [call] {
     call->submit({ClientBuckets{}, kRequestTimeoutDefault}, [call](const ClientReply& reply) {
       call->respond({.body = changed_bucket_json(call->tail, reply)});
@@ -118,13 +146,14 @@ void handle_drop_bucket(const HttpCallPtr& call) {
 
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
+  routes.add(admin_route(
+      "POST", "/v1/buckets",
+      {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},
+      handle_create_bucket));
   routes.add(
-      admin_route("POST", "/v1/buckets",
-                  {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64"},
-                  handle_create_bucket));
-  routes.add(admin_route("PATCH", "/v1/buckets/{name}",
-                         {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64"},
-                         handle_change_bucket));
+      admin_route("PATCH", "/v1/buckets/{name}",
+                  {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},
+                  handle_change_bucket));
   routes.add({.method = "DELETE",
               .path = "/v1/buckets/{name}",
               .role = Role::kAdmin,

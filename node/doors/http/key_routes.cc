@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "client/api/json/json_entries.h"
 #include "client/api/json/json_writer.h"
+#include "node/doors/http/index_parameters.h"
 #include "node/doors/http/value_cut.h"
 #include "ringkv/json.h"
 #include "util/base64.h"
@@ -73,14 +74,23 @@ std::string cursor_for_url(const std::string& cursor) {
   return url_safe_base64(base64(position));
 }
 
+// What the request has asked for, as far as it shapes the answer.
+struct PageForm {
+  bool with_values = false;
+  bool reads_index = false;
+  bool reverse = false;
+};
+
 // `cuts` is empty, or has one element for each entry.
-std::string page_json(const ScanPage& page, bool with_values, const std::vector<ValueCut>& cuts) {
+std::string page_json(const ScanPage& page, PageForm form, const std::vector<ValueCut>& cuts) {
   JsonWriter out;
   out.begin_object();
   out.field("entries").begin_array();
   for (size_t i = 0; i < page.entries.size(); ++i) {
     out.begin_object();
-    write_scan_fields(out, page.entries[i], with_values);
+    write_scan_fields(out, page.entries[i], form.with_values);
+    if (form.reads_index)
+      out.field("cursor").text(index_cursor_for_url(page.entries[i].cursor, form.reverse));
     if (!cuts.empty()) cuts[i].write_to(out);
     out.end_object();
   }
@@ -88,51 +98,59 @@ std::string page_json(const ScanPage& page, bool with_values, const std::vector<
   if (page.after.empty()) {
     out.field("after").null();
   } else {
-    out.field("after").text(cursor_for_url(page.after));
+    out.field("after").text(form.reads_index ? index_cursor_for_url(page.after, form.reverse)
+                                             : cursor_for_url(page.after));
   }
   out.end_object();
   return out.take();
 }
 
-HttpResponse page_response(const ScanPage& page, bool with_values, const std::vector<ValueCut>& cuts,
+HttpResponse page_response(const ScanPage& page, PageForm form, const std::vector<ValueCut>& cuts,
                            DoorBudget& budget) {
   // One write can end thousands of waits, so no time is spent on encoding pages that can't be sent.
   size_t bytes = 0;
   for (const ScanEntry& entry : page.entries)
-    bytes += entry.key.size() + answer_bytes_of(entry.values, entry.entries);
+    bytes += entry.key.size() + entry.cursor.size() + answer_bytes_of(entry.values, entry.entries);
   if (!budget.has_room_for_answer(bytes)) return error_response(budget.no_room_for_answer());
-  return {.body = page_json(page, with_values, cuts)};
+  return {.body = page_json(page, form, cuts)};
 }
 
-HttpResponse cut_page_response(ScanPage page, size_t value_bytes, DoorBudget& budget) {
+HttpResponse cut_page_response(ScanPage page, PageForm form, size_t value_bytes, DoorBudget& budget) {
   std::vector<ValueCut> cuts;
   cuts.reserve(page.entries.size());
   for (ScanEntry& entry : page.entries) cuts.push_back(cut_values(entry.values, entry.entries, value_bytes));
-  return page_response(page, /*with_values=*/true, cuts, budget);
+  return page_response(page, form, cuts, budget);
 }
 
 void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
   Parameters& parameters = call->parameters;
-  ClientScan scan{.bucket = parameters.text("bucket").value_or(""),
-                  .prefix = parameters.bytes("prefix").value_or(""),
-                  .after = parameters.base64("after").value_or(""),
-                  .limit = static_cast<uint32_t>(
-                      parameters.number("limit", 1, kScanLimitMax).value_or(kScanLimitDefault)),
-                  .values = parameters.flag("values"),
-                  .from = parameters.bytes("from").value_or(""),
-                  .until = parameters.bytes("until").value_or(""),
-                  .reverse = parameters.flag("reverse"),
-                  .scope = asked_scope_of(parameters)};
+  const Result<IndexQuery> index = index_query_of(parameters);
+  if (call->failed(index.status())) return;
+  const bool reads_index = !index->name.empty();
+  // The node chooses the default size of an index's page, and decodes its cursor.
+  ClientScan scan{
+      .bucket = parameters.text("bucket").value_or(""),
+      .prefix = parameters.bytes("prefix").value_or(""),
+      .after = (reads_index ? parameters.text("after") : parameters.base64("after")).value_or(""),
+      .limit = static_cast<uint32_t>(
+          parameters.number("limit", 1, kScanLimitMax).value_or(reads_index ? 0 : kScanLimitDefault)),
+      .values = parameters.flag("values"),
+      .from = parameters.bytes("from").value_or(""),
+      .until = parameters.bytes("until").value_or(""),
+      .reverse = parameters.flag("reverse"),
+      .scope = asked_scope_of(parameters),
+      .index = *index};
   const std::optional<size_t> value_bytes = value_bytes_of(parameters);
   const uint64_t wait_ms = call->wait_ms(std::chrono::milliseconds(0));
   const Duration timeout = call->timeout();
   if (call->failed(parameters.status())) return;
   if (value_bytes && !scan.values) return call->fail(invalid_argument("value_bytes needs values=true"));
-  const auto done = [call, with_values = scan.values, value_bytes, &budget](const ClientReply& reply) {
+  const PageForm form{.with_values = scan.values, .reads_index = reads_index, .reverse = scan.reverse};
+  const auto done = [call, form, value_bytes, &budget](const ClientReply& reply) {
     const auto* page = std::get_if<ScanPage>(&reply.body);
     if (page == nullptr) return call->respond(with_timing(reply.timing, key_error_response(reply.status)));
-    call->respond(with_timing(reply.timing, value_bytes ? cut_page_response(*page, *value_bytes, budget)
-                                                        : page_response(*page, with_values, {}, budget)));
+    call->respond(with_timing(reply.timing, value_bytes ? cut_page_response(*page, form, *value_bytes, budget)
+                                                        : page_response(*page, form, {}, budget)));
   };
   if (wait_ms == 0) return call->submit({std::move(scan), timeout}, done);
   call->submit_wait({ClientWaitingScan{.scan = std::move(scan), .wait_ms = wait_ms}, timeout}, done);
@@ -171,7 +189,8 @@ void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& op
               .path = "/v1/keys",
               .role = Role::kRead,
               .parameters = {"prefix", "prefix_b64", "from", "from_b64", "until", "until_b64", "reverse",
-                             "limit", "after", "values", "value_bytes", "wait", "bucket", "scope", "timeout"},
+                             "limit", "after", "values", "value_bytes", "wait", "index", "equal", "bucket",
+                             "scope", "timeout"},
               .handle = [&budget](const HttpCallPtr& call) { handle_scan(call, budget); }});
 }
 
