@@ -162,7 +162,12 @@ class Verifying(Directory):
             return {**manifest, "format": number,
                     "buckets": [{**manifest["buckets"][0], "name": name, "separator_b64": separator}]}
 
-        for wrong, cause in ((outside, '"name"'), ({**manifest, "parent": "../x"}, '"parent"'),
+        def with_indexes(indexes):
+            return {**manifest, "buckets": [{**manifest["buckets"][0], "indexes": indexes}]}
+
+        wrong_indexes = ([], {"i": []}, {"i": [1]}, {"i": ["a:date"]}, {"": ["a"]}, dict.fromkeys("123456789", ["a"]))
+        for wrong, cause in (*((with_indexes(indexes), '"indexes"') for indexes in wrong_indexes),
+                             (outside, '"name"'), ({**manifest, "parent": "../x"}, '"parent"'),
                              ({**manifest, "parent": IDS[5]}, '"parent"'),
                              ({**manifest, "format": 3}, '"format"'), (with_bucket(1, "b", "Lw=="), '"format"'),
                              (with_bucket(2, "b", "Ly8="), '"separator_b64"'),

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/limits.h"
+#include "base/ring/index_description.h"
 #include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "client/api/json/json_document.h"
@@ -109,6 +110,7 @@ Json bucket_document(const SurveyedBucket& bucket) {
   if (!settings.separator.empty()) json["separator_b64"] = base64(settings.separator);
   if (settings.scope == Scope::kLocal) json["scope"] = "local";
   if (settings.max_bytes != 0) json["max_bytes"] = settings.max_bytes;
+  if (!settings.indexes.empty()) json["indexes"] = settings.indexes;
   return json;
 }
 
@@ -125,6 +127,19 @@ Scope scope_field(const ParsedJson& bucket) {
   return Scope::kLocal;
 }
 
+Indexes indexes_field(const ParsedJson& bucket) {
+  Indexes indexes;
+  if (!bucket.contains("indexes")) return indexes;
+  const ParsedJson& listed = field_of(bucket, "indexes", ParsedJson::value_t::object);
+  require(listed.size() <= kIndexesOfBucketMax, "indexes");
+  for (auto index = listed.begin(); index != listed.end(); ++index) {
+    const auto is_text = [](const ParsedJson& field) { return field.is_string(); };
+    require(index->is_array() && std::all_of(index->begin(), index->end(), is_text), "indexes");
+    require(parse_index(index.key(), index->get_to(indexes[index.key()])).ok(), "indexes");
+  }
+  return indexes;
+}
+
 SurveyedBucket bucket_from(const ParsedJson& json) {
   constexpr uint64_t kQuorumMax = std::numeric_limits<uint32_t>::max();
   const BucketInfo settings{.name = text_field(json, "name"),
@@ -134,7 +149,8 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
                             .ttl_ms = number_field(json, "ttl_ms", kTtlMillisecondsMax),
                             .separator = separator_field(json),
                             .scope = scope_field(json),
-                            .max_bytes = json.contains("max_bytes") ? number_field(json, "max_bytes") : 0};
+                            .max_bytes = json.contains("max_bytes") ? number_field(json, "max_bytes") : 0,
+                            .indexes = indexes_field(json)};
   require(is_bucket_name(settings.name), "name");
   if (is_consistent(settings)) {
     require(!settings.name.empty(), "conflict");

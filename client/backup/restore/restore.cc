@@ -109,6 +109,9 @@ class RestoreRun {
     for (const std::string& warning : plan->warnings) warn(warning);
     warn_of_circumstances();
     if (options_.dry_run) return {};
+    for (const auto& [bucket, indexes] : plan->indexes_to_add) {
+      if (Status status = admin.change_bucket(bucket, {.indexes = indexes}); !status.ok()) return status;
+    }
     for (const BucketInfo& bucket : plan->to_create) {
       if (Status status = admin.create_bucket(bucket); !status.ok()) return status;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/ring/index_description.h"
 #include "base/text.h"
 #include "ringkv/units.h"
 
@@ -48,6 +49,25 @@ void plan_new_bucket(BucketInfo bucket, const RingInfo& ring, BucketPlan& plan) 
   plan.to_create.push_back(bucket);
 }
 
+// An index that doesn't fit must not keep the keys from being restored.
+void plan_indexes(const BucketInfo& backed_up, const BucketInfo& existing, BucketPlan& plan) {
+  size_t count = existing.indexes.size();
+  for (const auto& [name, fields] : backed_up.indexes) {
+    if (const auto kept = existing.indexes.find(name); kept != existing.indexes.end()) {
+      if (kept->second == fields) continue;
+      plan.warnings.push_back(cat(bucket_phrase(existing.name), " keeps its index ", display_key(name), " (",
+                                  escaped(short_list(kept->second)), "), which differs from the backup's (",
+                                  escaped(short_list(fields)), ")"));
+    } else if (++count > kIndexesOfBucketMax) {
+      plan.warnings.push_back(cat(bucket_phrase(existing.name), " doesn't get the backup's index ",
+                                  display_key(name), " (", escaped(short_list(fields)),
+                                  "), because a bucket has at most ", kIndexesOfBucketMax));
+    } else {
+      plan.indexes_to_add[existing.name][name] = fields;
+    }
+  }
+}
+
 Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& existing, BucketPlan& plan) {
   if (existing.conflict != backed_up.conflict) {
     return invalid_argument(cat(bucket_phrase(existing.name), " has the conflict rule ", existing.conflict,
@@ -65,6 +85,7 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
   compare("separator", separator_setting(existing.separator), separator_setting(backed_up.separator));
   compare("scope", scope_setting(existing.scope), scope_setting(backed_up.scope));
   compare("size limit", size_setting(existing.max_bytes), size_setting(backed_up.max_bytes));
+  plan_indexes(backed_up, existing, plan);
   return {};
 }
 
@@ -84,11 +105,13 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
       return status;
     }
   }
-  // A cluster with an older member refuses a limited, ordered, consistent or local bucket. Nothing must have
-  // changed by then.
+  // A cluster with an older member refuses an indexed, limited, ordered, consistent or local bucket. Nothing
+  // must have changed by then.
   std::stable_partition(plan.to_create.begin(), plan.to_create.end(), needs_second_format);
   std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
                         [](const BucketInfo& bucket) { return bucket.max_bytes != 0; });
+  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
+                        [](const BucketInfo& bucket) { return !bucket.indexes.empty(); });
   return plan;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@ namespace ringkv::backup {
 
 struct BucketPlan {
   std::vector<BucketInfo> to_create;
+  std::map<std::string, Indexes> indexes_to_add;  // for each bucket that exists
   std::vector<std::string> warnings;
 };
 
