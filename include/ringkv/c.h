@@ -108,7 +108,9 @@ enum {
   RINGKV_REASON_ATOMIC_UNSUPPORTED = 20,
   RINGKV_REASON_ATOMIC_TOO_LARGE = 21,
   RINGKV_REASON_CUT_LOST = 22,
-  RINGKV_REASON_CUTS_UNSUPPORTED = 23
+  RINGKV_REASON_CUTS_UNSUPPORTED = 23,
+  RINGKV_REASON_NO_SUCH_INDEX = 24,
+  RINGKV_REASON_INDEX_BUILDING = 25
 };
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
@@ -290,6 +292,17 @@ ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* opt
 ringkv_code_t ringkv_request_options_set_range(ringkv_request_options_t* options, const char* from,
                                                size_t from_size, const char* until, size_t until_size);
 ringkv_code_t ringkv_request_options_set_reverse(ringkv_request_options_t* options, int reverse);
+// Makes a scan read this index of its bucket (docs/indexes.md). It then takes no prefix and no wait. The
+// range bounds the first field that has no value from _add_equal, and _set_reverse works too. Values and
+// bounds are text of up to 1,024 bytes, such as "open", "-7", "2.5" or "true".
+//
+// This call removes the values of _add_equal. A `name` of NULL unsets the index.
+ringkv_code_t ringkv_request_options_set_index(ringkv_request_options_t* options, const char* name);
+// Gives the value of the index's next field. The index must be set first.
+ringkv_code_t ringkv_request_options_add_equal(ringkv_request_options_t* options, const char* value,
+                                               size_t size);
+// The scan of an index begins behind the entry with this ringkv_entry_cursor. NULL or "" unsets the cursor.
+ringkv_code_t ringkv_request_options_set_after(ringkv_request_options_t* options, const char* cursor);
 // For watches, and for scans of one group (docs/watch.md). The wait is at most 10 minutes, and the timeout
 // counts on top of it. By default a watch waits for 30 seconds, and a scan does not wait.
 ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options, uint64_t ms);
@@ -313,8 +326,12 @@ ringkv_code_t ringkv_bucket_options_set_ttl(ringkv_bucket_options_t* options, ui
 ringkv_code_t ringkv_bucket_options_set_scope(ringkv_bucket_options_t* options, int scope);
 // A soft limit for one copy of the bucket's keys and values. 0 means none.
 ringkv_code_t ringkv_bucket_options_set_max_bytes(ringkv_bucket_options_t* options, uint64_t bytes);
-// The call also succeeds if the bucket exists with this separator and this conflict rule. It then leaves the
-// bucket's other settings as they are.
+// Adds an index with one to three fields, such as "status" and "created:number" (docs/indexes.md). With a
+// `field_count` of 0, ringkv_change_bucket drops the index. The members build a new index in the background.
+ringkv_code_t ringkv_bucket_options_add_index(ringkv_bucket_options_t* options, const char* name,
+                                              size_t field_count, const char* const* fields);
+// The call also succeeds if the bucket exists with this separator and this conflict rule. It then adds the
+// indexes that the bucket lacks, and leaves its other settings as they are.
 ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok);
 // Like exist_ok, but an existing bucket gets the settings that were set in these options.
 ringkv_code_t ringkv_bucket_options_set_change_existing(ringkv_bucket_options_t* options, int change);
@@ -365,13 +382,14 @@ ringkv_code_t ringkv_exists(ringkv_store_t* store, const ringkv_request_options_
 const char* ringkv_entry_key(const ringkv_entry_t* entry, size_t* size);
 size_t ringkv_entry_value_count(const ringkv_entry_t* entry);
 const char* ringkv_entry_value(const ringkv_entry_t* entry, size_t index, size_t* size);
-// The entry of a get or a watch has a context. So does the entry of a scan that reads one group with its
-// values. For others the result is empty.
+// The entry of a get or a watch has a context. So does the entry of a scan that reads one group or an index
+// with its values. For others the result is empty.
 const char* ringkv_entry_context(const ringkv_entry_t* entry, size_t* size);
 // In a consistent bucket, each write gives its key a higher revision. The result is 0 for an absent key, in
-// other buckets, and for an entry without a context.
+// other buckets, and for an entry that has no context and doesn't come from an index.
 uint64_t ringkv_entry_revision(const ringkv_entry_t* entry);
-// The cursor for the next ringkv_watch of this key. It is "" unless the entry comes from a watch.
+// The entry of a watch has the cursor for the next ringkv_watch of this key. The entry of an index has the
+// cursor for ringkv_request_options_set_after. Others have "".
 const char* ringkv_entry_cursor(const ringkv_entry_t* entry);
 // When the first of the values expires, in milliseconds since 1970, or 0 if none does.
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
@@ -659,7 +677,8 @@ ringkv_code_t ringkv_transaction_fail(ringkv_transaction_t* transaction);
 // ---- Scanning
 
 // Begins a scan of the keys that have this prefix. It is not a snapshot. If the bucket is ordered and the
-// prefix contains its separator, the keys come in byte order. Otherwise they come in hash order.
+// prefix contains its separator, the keys come in byte order. Otherwise they come in hash order. The scan of
+// an index takes an empty prefix, and its keys come in the order of their fields.
 ringkv_code_t ringkv_scan(ringkv_store_t* store, const ringkv_request_options_t* options, const char* prefix,
                           size_t prefix_size, ringkv_scan_t** scan, ringkv_error_t** error);
 // Sets *entry to the next entry, or to NULL at the end. The entry is borrowed until the next call. After an
@@ -727,8 +746,8 @@ ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan
 // Once this call has succeeded, every member serves the bucket. A client needs the role admin.
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
-// Changes those of r, w, ttl, scope and max_bytes that were set. A number of 0 restores the default. Options
-// with a separator or a conflict rule are refused.
+// Changes those of r, w, ttl, scope and max_bytes that were set, and adds or drops the given indexes. A
+// number of 0 restores the default. Options with a separator or a conflict rule are refused.
 ringkv_code_t ringkv_change_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
 // Removes a bucket with all its keys, as ringkv::Admin::drop_bucket does. The options give the timeout.

@@ -67,6 +67,7 @@ using ringkv::c_api::bytes_from;
 using ringkv::c_api::call_on_bucket;
 using ringkv::c_api::duration_from;
 using ringkv::c_api::enum_from;
+using ringkv::c_api::required;
 using ringkv::c_api::set;
 using ringkv::c_api::text_from;
 
@@ -118,6 +119,17 @@ ringkv_code_t ringkv_bucket_options_set_timeout(ringkv_bucket_options_t* options
 
 ringkv_code_t ringkv_bucket_options_set_max_bytes(ringkv_bucket_options_t* options, uint64_t bytes) {
   return set(options, __func__, [&](auto& to) { to.change.max_bytes = to.bucket.max_bytes = bytes; });
+}
+
+ringkv_code_t ringkv_bucket_options_add_index(ringkv_bucket_options_t* options, const char* name,
+                                              size_t field_count, const char* const* fields) {
+  return set(options, __func__, [&](auto& to) {
+    std::vector<std::string> texts(field_count);
+    for (size_t i = 0; i < field_count; ++i)
+      texts[i] = text_from((&required(fields, "fields"))[i], "a field");
+    const std::string index(text_from(name, "name"));
+    to.change.indexes[index] = to.bucket.indexes[index] = texts;
+  });
 }
 
 ringkv_code_t ringkv_bucket_options_set_change_existing(ringkv_bucket_options_t* options, int change) {

@@ -13,6 +13,7 @@ static_assert(static_cast<int>(StatusCode::kOutOfSpace) == RINGKV_OUT_OF_SPACE);
 static_assert(static_cast<int>(StatusCode::kConditionFailed) == RINGKV_CONDITION_FAILED);
 static_assert(static_cast<int>(StatusReason::kOutOfBounds) == RINGKV_REASON_OUT_OF_BOUNDS);
 static_assert(static_cast<int>(StatusReason::kAtomicUnsupported) == RINGKV_REASON_ATOMIC_UNSUPPORTED);
+static_assert(static_cast<int>(StatusReason::kIndexBuilding) == RINGKV_REASON_INDEX_BUILDING);
 
 // These are handed out when there is no memory for a new error. The message is short enough to need none.
 ringkv_error_t* static_error(ringkv_code_t code) {

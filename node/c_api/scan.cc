@@ -19,14 +19,15 @@
 #include "ringkv/store.h"
 
 ringkv_entry_t ringkv::c_api::handle_of_entry(ScanEntry entry) {
-  const uint64_t revision = revision_in(entry.context.bytes()).value_or(0);
+  const uint64_t revision = revision_in(entry.context.bytes()).value_or(entry.revision);
   return {.key = std::move(entry.key),
           .read = {.values = std::move(entry.values),
                    .context = std::move(entry.context),
                    .expires_at_ms = entry.expires_at_ms,
                    .type = entry.type,
                    .entries = std::move(entry.entries),
-                   .revision = revision}};
+                   .revision = revision},
+          .cursor = std::move(entry.cursor)};
 }
 
 struct ringkv_scan_t {

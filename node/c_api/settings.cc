@@ -6,6 +6,7 @@ using ringkv::c_api::bytes_from;
 using ringkv::c_api::create;
 using ringkv::c_api::duration_from;
 using ringkv::c_api::enum_from;
+using ringkv::c_api::refuse;
 using ringkv::c_api::set;
 using ringkv::c_api::text_from;
 
@@ -298,6 +299,26 @@ ringkv_code_t ringkv_request_options_set_range(ringkv_request_options_t* options
 
 ringkv_code_t ringkv_request_options_set_reverse(ringkv_request_options_t* options, int reverse) {
   return set(options, __func__, [&](auto& to) { to.reverse = reverse != 0; });
+}
+
+ringkv_code_t ringkv_request_options_set_index(ringkv_request_options_t* options, const char* name) {
+  return set(options, __func__, [&](auto& to) {
+    // An empty name would make the scan list the whole bucket.
+    if (name != nullptr && *name == '\0') refuse(RINGKV_INVALID_ARGUMENT, "the index's name is empty");
+    to.index = {.name = name == nullptr ? "" : name};
+  });
+}
+
+ringkv_code_t ringkv_request_options_add_equal(ringkv_request_options_t* options, const char* value,
+                                               size_t size) {
+  return set(options, __func__, [&](auto& to) {
+    if (to.index.name.empty()) refuse(RINGKV_INVALID_ARGUMENT, "set the index first");
+    to.index.equal.emplace_back(bytes_from(value, size, "value"));
+  });
+}
+
+ringkv_code_t ringkv_request_options_set_after(ringkv_request_options_t* options, const char* cursor) {
+  return set(options, __func__, [&](auto& to) { to.after = cursor == nullptr ? "" : cursor; });
 }
 
 ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options, uint64_t ms) {

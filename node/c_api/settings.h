@@ -95,8 +95,11 @@ struct RequestOptions {
   }
 
   ScanOptions for_scan(std::string_view prefix) const {
+    if (!after.empty() && wait && wait->count() > 0)
+      refuse(RINGKV_INVALID_ARGUMENT, "a scan with a wait takes no cursor; give it a range instead");
     return {.bucket = put.bucket,
             .prefix = std::string(prefix),
+            .after = after,
             .limit = page_size,
             .values = !keys_only,
             .timeout = put.timeout,
@@ -104,11 +107,12 @@ struct RequestOptions {
             .until = until,
             .reverse = reverse,
             .wait = wait.value_or(std::chrono::milliseconds(0)),
-            .scope = put.scope};
+            .scope = put.scope,
+            .index = index};
   }
 
-  WatchOptions for_watch(std::string_view after) const {
-    WatchOptions watch{.bucket = put.bucket, .after = std::string(after), .timeout = put.timeout};
+  WatchOptions for_watch(std::string_view cursor) const {
+    WatchOptions watch{.bucket = put.bucket, .after = std::string(cursor), .timeout = put.timeout};
     if (wait) watch.wait = *wait;
     return watch;
   }
@@ -168,6 +172,8 @@ struct RequestOptions {
   std::string until;
   bool reverse = false;
   std::optional<std::chrono::milliseconds> wait;  // Watches and scans have different defaults.
+  IndexQuery index;
+  std::string after;  // for scans
 };
 
 // Unlike the C++ options, these have no default node.

@@ -55,6 +55,8 @@ class Reason(enum.Enum):
     ATOMIC_TOO_LARGE = 21
     CUT_LOST = 22
     CUTS_UNSUPPORTED = 23
+    NO_SUCH_INDEX = 24
+    INDEX_BUILDING = 25
 
 
 class Error(Exception):

@@ -55,8 +55,9 @@ class ScanEntry:
     type: ValueType = "string"
     fields: dict[bytes, bytes] = dataclasses.field(default_factory=dict)
     members: frozenset[bytes] = frozenset()
-    context: bytes = b""  # as in GetResult; empty unless the scan reads one group with its values
-    revision: int = 0  # as in GetResult; 0 if there is no context
+    context: bytes = b""  # as in GetResult; empty unless the scan reads one group or an index with its values
+    revision: int = 0  # as in GetResult; 0 if there is no context, unless the scan reads an index
+    cursor: str = ""  # Only the row of an index has one. A scan with after=cursor continues behind this row.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -159,7 +160,8 @@ def entry_key_of(entry: Handle | int) -> bytes:
 
 def scan_entry_of(entry: Handle | int) -> ScanEntry:
     return ScanEntry(entry_key_of(entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
-                     _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry))
+                     _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry),
+                     text_of(lib.ringkv_entry_cursor(entry)))
 
 
 def receipt_of(receipt: Handle | int) -> Receipt:

@@ -3,10 +3,18 @@ from __future__ import annotations
 
 import ctypes
 import dataclasses
+from collections.abc import Sequence
 
-from ._arguments import Duration, Scope, options_of
+from ._arguments import Duration, Scope, key_of, options_of
+from ._indexes import IndexValue, index_value_of, list_of
 from ._library import Handle, call, call_for, lib
 from ._results import ScanEntry, scan_entry_of
+
+
+def bound_of(name: str, bound: IndexValue | None, index: str | None) -> bytes:
+    if bound is None:
+        return b""
+    return key_of(bound, name) if index is None else index_value_of(name, bound)
 
 
 @dataclasses.dataclass
@@ -22,16 +30,27 @@ class ScanRequest:
     keys_only: bool
     page_size: int | None
     timeout: Duration | None
+    index: str | None
+    equal: Sequence[IndexValue]
+    after: str | None
 
     def check(self, follow: bool, wait: Duration | None) -> None:
         if follow and self.reverse:
             raise ValueError("follow waits for higher keys, so it can't be combined with reverse")
         if wait is not None and not follow:
             raise ValueError("wait needs follow=True")
+        if self.index is None and (list_of("equal", self.equal) or self.after is not None):
+            raise ValueError("equal and after need an index")
+        if self.index is not None and follow:
+            raise ValueError("the scan of an index can't follow; poll it instead")
 
     def options(self, wait: Duration | None = None) -> Handle:
         options = options_of("request_options", bucket=self.bucket, keys_only=self.keys_only, page_size=self.page_size,
-                             timeout=self.timeout, reverse=self.reverse, wait=wait, scope=self.scope)
+                             timeout=self.timeout, reverse=self.reverse, wait=wait, scope=self.scope, index=self.index,
+                             after=self.after)
+        for value in list_of("equal", self.equal):
+            text = index_value_of("a value of equal", value)
+            lib.ringkv_request_options_add_equal(options, text, len(text))
         lib.ringkv_request_options_set_range(options, self.start, len(self.start), self.until, len(self.until))
         return options
 

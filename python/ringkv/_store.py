@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import ctypes
 import sys
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
 from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Scope, bytes_of, key_of, options_of, signed_of,
@@ -11,6 +11,7 @@ from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Scope, byte
 from ._atomic import Entry, atomic_of, atomic_results_of
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
+from ._indexes import IndexValue, add_indexes
 from ._interruptible import wait_for
 from ._library import Handle, call, call_for, lib, text_of
 from ._lifetime import Lifetime
@@ -20,7 +21,7 @@ from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
                        update_result_of)
-from ._scans import ScanRequest, next_entry_of
+from ._scans import ScanRequest, bound_of, next_entry_of
 from ._sites import Site, list_sites
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
 from ._transact import Transaction, transact
@@ -256,15 +257,17 @@ class Store(Addresses):
              scope: Scope | None = None, timeout: Duration | None = None) -> Feed[ScanEntry]: ...
 
     @overload
-    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
-             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, scope: Scope | None = None,
-             timeout: Duration | None = None) -> Iterator[ScanEntry]: ...
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: IndexValue | None = None,
+             until: IndexValue | None = None, reverse: bool = False, follow: bool = False, wait: Duration | None = None,
+             keys_only: bool = False, page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None, index: str | None = None, equal: Sequence[IndexValue] = (),
+             after: str | None = None) -> Iterator[ScanEntry]: ...
 
-    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
-             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, scope: Scope | None = None,
-             timeout: Duration | None = None) -> Iterator[ScanEntry]:
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: IndexValue | None = None,
+             until: IndexValue | None = None, reverse: bool = False, follow: bool = False, wait: Duration | None = None,
+             keys_only: bool = False, page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None, index: str | None = None, equal: Sequence[IndexValue] = (),
+             after: str | None = None) -> Iterator[ScanEntry]:
         """Iterates over the keys that have this prefix. The timeout applies to each page.
 
         `page_size` is the number of keys fetched at a time, and not a limit. Use itertools.islice to stop early.
@@ -277,10 +280,16 @@ class Store(Addresses):
         follow: at the end of the range, the iterator waits for further keys. It is then a Feed. It does not return a
             key that is written below the last one that it has returned.
         wait: with `follow`, the iteration ends when no key has come for this long, which is at most 10 minutes.
+
+        With `index`, the scan reads that index of the bucket, in the order of its fields. It takes no prefix and no
+        `follow`. A value or a bound is a str, bytes, an int, a float or a bool.
+
+        equal: a list with the values of the leading fields. `start` and `until` bound the next field.
+        after: the `cursor` of a row. The scan begins behind that row.
         """
-        request = ScanRequest(key_of(prefix, "the prefix"), b"" if start is None else key_of(start, "start"),
-                              b"" if until is None else key_of(until, "until"), reverse=reverse, bucket=bucket,
-                              keys_only=keys_only, page_size=page_size, scope=scope, timeout=timeout)
+        request = ScanRequest(key_of(prefix, "the prefix"), bound_of("start", start, index),
+                              bound_of("until", until, index), reverse=reverse, bucket=bucket, keys_only=keys_only,
+                              page_size=page_size, scope=scope, timeout=timeout, index=index, equal=equal, after=after)
         request.check(follow, wait)
         if follow:
             return RangeFeed(self, self._handle, request, wait)
@@ -319,28 +328,37 @@ class Store(Addresses):
     def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
                       change_existing: bool = False, scope: Scope | None = None, max_bytes: int | None = None,
-                      timeout: Duration | None = None) -> None:
+                      indexes: Mapping[str, Sequence[str]] | None = None, timeout: Duration | None = None) -> None:
         """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
 
         `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions. It
         can't have the scope "local". `max_bytes` is a soft limit for one copy of the keys and values.
 
+        `indexes` maps each name to one to three fields, as in {"by-age": ["status", "created:number"]}.
+
         With `exist_ok`, the call also succeeds if the bucket exists with this separator and this conflict rule. It
-        then leaves the bucket's other settings as they are. `change_existing` works like `exist_ok`, but applies the
-        settings that are not None.
+        then adds the indexes that the bucket lacks, and leaves its other settings as they are. `change_existing` works
+        like `exist_ok`, but applies the settings that are not None.
 
         The call returns once every member serves the bucket.
         """
         options = options_of("bucket_options", separator=separator, conflict=conflict, r=r, w=w, ttl=ttl,
                              exist_ok=exist_ok, change_existing=change_existing, scope=scope, max_bytes=max_bytes,
                              timeout=timeout)
+        add_indexes(options, indexes)
         call(lib.ringkv_create_bucket, self._handle, string_of("name", name), options)
 
     def change_bucket(self, name: str, *, r: int | None = None, w: int | None = None, ttl: Duration | None = None,
                       scope: Scope | None = None, max_bytes: int | None = None,
+                      indexes: Mapping[str, Sequence[str] | None] | None = None,
                       timeout: Duration | None = None) -> None:
-        """Changes the settings that are not None, and 0 restores a default. A client needs the role admin."""
+        """Changes the settings that are not None, and 0 restores a default. A client needs the role admin.
+
+        `indexes` adds the indexes that it maps to fields, and drops those that it maps to None. Others stay. The
+        members build a new index in the background, and its scans fail with Reason.INDEX_BUILDING meanwhile.
+        """
         options = options_of("bucket_options", r=r, w=w, ttl=ttl, scope=scope, max_bytes=max_bytes, timeout=timeout)
+        add_indexes(options, indexes)
         call(lib.ringkv_change_bucket, self._handle, string_of("name", name), options)
 
     def drop_bucket(self, name: str, *, timeout: Duration | None = None) -> None:

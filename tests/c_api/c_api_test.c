@@ -617,6 +617,72 @@ static void test_a_bucket_is_changed_and_dropped(ringkv_store_t* store) {
   ringkv_bucket_options_free(options);
 }
 
+static void add_or_drop_index(ringkv_store_t* store, const char* bucket, int drops) {
+  const char* const fields[] = {"status", "n:number"};
+  ringkv_bucket_options_t* options = ringkv_bucket_options_create();
+  OK(ringkv_bucket_options_add_index(options, "by-n", drops ? 0 : 2, drops ? NULL : fields));
+  OK(ringkv_change_bucket(store, bucket, options, &error));
+  REQUIRE(ringkv_bucket_options_add_index(options, "other", 1, NULL) == RINGKV_INVALID_ARGUMENT);
+  FAILS(ringkv_change_bucket(store, bucket, options, &error), RINGKV_INVALID_ARGUMENT, "fields");
+  ringkv_bucket_options_free(options);
+}
+
+static const ringkv_entry_t* first_row_once_built(ringkv_scan_t* scan) {
+  const ringkv_entry_t* entry = NULL;
+  while (ringkv_scan_next(scan, &entry, &error) != RINGKV_OK) {
+    REQUIRE(ringkv_error_reason(error) == RINGKV_REASON_INDEX_BUILDING);
+    ringkv_error_free(error);
+  }
+  REQUIRE(entry != NULL);
+  return entry;
+}
+
+static void test_indexes(ringkv_store_t* store, const char* bucket) {
+  ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  OK(ringkv_put(store, options, BYTES("a"), BYTES("{\"status\": \"open\", \"n\": 10}"), NULL, &error));
+  OK(ringkv_put(store, options, BYTES("b"), BYTES("{\"status\": \"open\", \"n\": 9}"), NULL, &error));
+  OK(ringkv_put(store, options, BYTES("c"), BYTES("{\"status\": \"open\", \"n\": -1}"), NULL, &error));
+  OK(ringkv_put(store, options, BYTES("d"), BYTES("{\"status\": \"shut\", \"n\": 5}"), NULL, &error));
+  const uint64_t revision = revision_of(store, options, "b");
+  add_or_drop_index(store, bucket, 0);
+
+  OK(ringkv_request_options_set_index(options, "by-n"));
+  OK(ringkv_request_options_add_equal(options, BYTES("open")));
+  OK(ringkv_request_options_set_range(options, BYTES("0"), NULL, 0));
+  OK(ringkv_request_options_set_keys_only(options, 1));
+  ringkv_scan_t* scan = NULL;
+  OK(ringkv_scan(store, options, NULL, 0, &scan, &error));
+  const ringkv_entry_t* entry = first_row_once_built(scan);
+  REQUIRE(strcmp(ringkv_entry_key(entry, NULL), "b") == 0 && ringkv_entry_revision(entry) == revision);
+  OK(ringkv_request_options_set_after(options, ringkv_entry_cursor(entry)));
+  ringkv_scan_free(scan);
+  OK(ringkv_scan(store, options, NULL, 0, &scan, &error));
+  REQUIRE(next_key_is(scan, "a") && next_key_is(scan, NULL));
+  ringkv_scan_free(scan);
+
+  OK(ringkv_request_options_set_index(options, "by-n"));  // This removes the value "open".
+  OK(ringkv_request_options_add_equal(options, BYTES("shut")));
+  OK(ringkv_request_options_set_after(options, NULL));
+  OK(ringkv_scan(store, options, NULL, 0, &scan, &error));
+  REQUIRE(next_key_is(scan, "d") && next_key_is(scan, NULL));
+  ringkv_scan_free(scan);
+
+  add_or_drop_index(store, bucket, 1);
+  OK(ringkv_scan(store, options, NULL, 0, &scan, &error));
+  const ringkv_code_t code = ringkv_scan_next(scan, &entry, &error);
+  REQUIRE(ringkv_error_reason(error) == RINGKV_REASON_NO_SUCH_INDEX);
+  FAILS(code, RINGKV_INVALID_ARGUMENT, "by-n");
+  ringkv_scan_free(scan);
+
+  OK(ringkv_request_options_set_after(options, "cursor"));
+  OK(ringkv_request_options_set_wait(options, 1));
+  FAILS(ringkv_scan(store, options, NULL, 0, &scan, &error), RINGKV_INVALID_ARGUMENT, "no cursor");
+  OK(ringkv_request_options_set_index(options, NULL));
+  REQUIRE(ringkv_request_options_add_equal(options, BYTES("open")) == RINGKV_INVALID_ARGUMENT);
+  FAILS(ringkv_scan(store, options, NULL, 0, &scan, &error), RINGKV_INVALID_ARGUMENT, "set the index first");
+  ringkv_request_options_free(options);
+}
+
 static void test_a_site_is_listed_and_renamed(ringkv_store_t* store) {
   OK(ringkv_rename_site(store, "default", "eu", &error));
   FAILS(ringkv_rename_site(store, "eu", NULL, &error), RINGKV_INVALID_ARGUMENT, "new_name");
@@ -763,6 +829,8 @@ static void test_a_peer_and_its_client(const char* directory) {
   test_locks(client, "locks-of-client");
   test_locks(peer, "locks-of-peer");
   test_a_bucket_is_changed_and_dropped(client);
+  test_indexes(client, "indexes-of-client");
+  test_indexes(peer, "indexes-of-peer");
   test_a_site_is_listed_and_renamed(client);
   test_scopes(client, "scopes-of-client");
   test_scopes(peer, "scopes-of-peer");

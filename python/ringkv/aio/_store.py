@@ -3,15 +3,16 @@ from __future__ import annotations
 
 import asyncio
 import functools
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from .. import _opening
 from .._arguments import Bytes, Durability, Duration, Key, Scope, key_of, options_of, signed_of
 from .._errors import Error
+from .._indexes import IndexValue
 from .._library import call, lib
 from .._results import GetResult, Receipt, ScanEntry
-from .._scans import ScanRequest
+from .._scans import ScanRequest, bound_of
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
 from ._attempts import Attempts, timeout_of
 from ._batch import run_batch
@@ -88,18 +89,20 @@ class Store(Requests, Addresses):
              scope: Scope | None = None, timeout: Duration | None = None) -> Feed[ScanEntry]: ...
 
     @overload
-    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
-             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, scope: Scope | None = None,
-             timeout: Duration | None = None) -> AsyncIterator[ScanEntry]: ...
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: IndexValue | None = None,
+             until: IndexValue | None = None, reverse: bool = False, follow: bool = False, wait: Duration | None = None,
+             keys_only: bool = False, page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None, index: str | None = None, equal: Sequence[IndexValue] = (),
+             after: str | None = None) -> AsyncIterator[ScanEntry]: ...
 
-    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: Key | None = None, until: Key | None = None,
-             reverse: bool = False, follow: bool = False, wait: Duration | None = None, keys_only: bool = False,
-             page_size: int | None = None, scope: Scope | None = None,
-             timeout: Duration | None = None) -> AsyncIterator[ScanEntry]:
-        request = ScanRequest(key_of(prefix, "the prefix"), b"" if start is None else key_of(start, "start"),
-                              b"" if until is None else key_of(until, "until"), reverse=reverse, bucket=bucket,
-                              keys_only=keys_only, page_size=page_size, scope=scope, timeout=timeout)
+    def scan(self, prefix: Key = b"", *, bucket: str | None = None, start: IndexValue | None = None,
+             until: IndexValue | None = None, reverse: bool = False, follow: bool = False, wait: Duration | None = None,
+             keys_only: bool = False, page_size: int | None = None, scope: Scope | None = None,
+             timeout: Duration | None = None, index: str | None = None, equal: Sequence[IndexValue] = (),
+             after: str | None = None) -> AsyncIterator[ScanEntry]:
+        request = ScanRequest(key_of(prefix, "the prefix"), bound_of("start", start, index),
+                              bound_of("until", until, index), reverse=reverse, bucket=bucket, keys_only=keys_only,
+                              page_size=page_size, scope=scope, timeout=timeout, index=index, equal=equal, after=after)
         request.check(follow, wait)
         if follow:
             return RangeFeed(self._queue, self._handle, request, wait)
