@@ -25,9 +25,12 @@ type BucketConfig struct {
 	Scope     string
 	R, W      int
 	TTL       time.Duration
-	ExistOK   bool // A bucket that exists with this conflict rule and separator is no error, and stays as it is.
+	ExistOK   bool // A bucket that exists with this conflict rule and separator is no error. It only gains Indexes.
 
 	ChangeExisting bool // It is like ExistOK, but the bucket gets the settings that are not zero.
+
+	// Indexes maps each name to one to three fields, as in {"by-age": {"status", "created:number"}}.
+	Indexes map[string][]string
 }
 
 // CreateBucket returns once every member serves the bucket. It needs the role admin.
@@ -45,15 +48,25 @@ func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConf
 	if config.Scope != "" {
 		body["scope"] = config.Scope
 	}
+	if len(config.Indexes) > 0 {
+		body["indexes"] = config.Indexes
+	}
 	_, err := s.do(ctx, newRequest(administering, http.MethodPost, "/v1/buckets", nil, &struct{}{}).withJSON(body))
 	var refusal *Error
 	if !config.ExistOK && !config.ChangeExisting || !errors.As(err, &refusal) || refusal.Reason != "BUCKET_EXISTS" {
 		return err
 	}
-	if settings := config.settings(); config.ChangeExisting && len(settings) > 0 {
-		return s.ChangeBucket(ctx, name, settings...)
+	var settings []Option
+	for index, fields := range config.Indexes { // The node leaves the ring as it is if the bucket has them all.
+		settings = append(settings, AddIndex(index, fields...))
 	}
-	return nil
+	if config.ChangeExisting {
+		settings = append(settings, config.settings()...)
+	}
+	if len(settings) == 0 {
+		return nil
+	}
+	return s.ChangeBucket(ctx, name, settings...)
 }
 
 func (c BucketConfig) settings() (given []Option) {
@@ -73,15 +86,20 @@ func MaxBytes(limit uint64) Option {
 	return Option{"MaxBytes", "max_size", strconv.FormatUint(limit, 10)}
 }
 
-// ChangeBucket changes the settings that it is given: R, W, TTL, Scope and MaxBytes. Here TTL(0) removes the ttl.
-// It needs the role admin.
+// ChangeBucket changes the settings that it is given: R, W, TTL, Scope, MaxBytes, AddIndex and DropIndex.
+// Here TTL(0) removes the ttl. It needs the role admin.
 func (s *Store) ChangeBucket(ctx context.Context, name string, settings ...Option) error {
-	body := map[string]any{}
+	body, indexes := map[string]any{}, map[string][]string{}
 	for _, o := range settings {
-		if o.name == "Bucket" || !o.isAmong("R W TTL Scope MaxBytes") {
+		if o.name == "Bucket" || !o.isAmong("R W TTL Scope MaxBytes AddIndex DropIndex") {
 			return invalid("ChangeBucket does not take the option %q", o.name)
 		}
-		body[o.parameter] = o.value
+		if change, isIndex := o.value.(*indexChange); isIndex {
+			indexes[change.name] = change.fields
+			body["indexes"] = indexes
+		} else {
+			body[o.parameter] = o.value
+		}
 	}
 	_, err := s.do(ctx, bucketRequest(http.MethodPatch, name).withJSON(body))
 	return err

@@ -14,11 +14,12 @@ type Entry struct {
 	Type        string   // It is "string", "hash" or "set". A counter is a string of decimal digits.
 	Fields      map[string][]byte
 	Members     []string
-	Context     string    // It is the argument of Replacing. A scan has it only within one group.
+	Context     string    // It is the argument of Replacing. A scan has it only within one group or an index.
 	Revision    uint64    // Only a consistent bucket has revisions.
 	ExpiresAt   time.Time // It is zero if the key doesn't expire.
 	Unconfirmed bool      // A later get may return an older state.
 	KeyOnly     bool      // The key exists, but a scan with KeysOnly has left its values out.
+	Cursor      string    // The row of an index has one. A scan with After(Cursor) continues behind this row.
 }
 
 // Found reports whether the key exists.
@@ -78,11 +79,12 @@ type wireEntry struct {
 	Context     string
 	Revision    uint64
 	Unconfirmed bool
+	Cursor      string
 }
 
 func (w wireEntry) entry() Entry {
 	e := Entry{Key: string(w.Key), Values: w.Values, Type: w.Type, Context: w.Context, Revision: w.Revision,
-		ExpiresAt: w.ExpiresAt.value, Unconfirmed: w.Unconfirmed}
+		ExpiresAt: w.ExpiresAt.value, Unconfirmed: w.Unconfirmed, Cursor: w.Cursor}
 	if e.Type == "" {
 		e.Type = "string"
 	}

@@ -35,6 +35,10 @@ var (
 	ErrFailed = errors.New("ringkv: nothing was written")
 	// ErrOutOfBounds matches the ErrConditionFailed of a false AtLeast or AtMost.
 	ErrOutOfBounds = errors.New("ringkv: a bound is false")
+	// ErrNoSuchIndex matches the ErrInvalidArgument of a scan whose bucket lacks the index.
+	ErrNoSuchIndex = errors.New("ringkv: there is no such index")
+	// ErrIndexBuilding matches the ErrUnavailable of a scan whose index too few members have built yet.
+	ErrIndexBuilding = errors.New("ringkv: the index is being built")
 )
 
 // An Outcome tells whether a call that returned an error may have written something.
@@ -68,10 +72,11 @@ func (e *Error) Error() string { return e.Code.Error() + ": " + e.Message }
 // Unwrap returns the error of the context or the network, if there is one.
 func (e *Error) Unwrap() error { return e.cause }
 
-// Is matches the error's code, ErrFailed and ErrOutOfBounds.
+// Is matches the error's code, ErrFailed, and the errors that stand for a reason.
 func (e *Error) Is(target error) bool {
 	return target == e.Code || target == ErrFailed && e.Outcome == Failed ||
-		target == ErrOutOfBounds && e.Reason == "OUT_OF_BOUNDS"
+		target == ErrOutOfBounds && e.Reason == "OUT_OF_BOUNDS" || target == ErrNoSuchIndex && e.Reason == "NO_SUCH_INDEX" ||
+		target == ErrIndexBuilding && e.Reason == "INDEX_BUILDING"
 }
 
 func (e *Error) because(cause error) *Error {

@@ -14,7 +14,7 @@ import (
 type Option struct {
 	name      string
 	parameter string // It is empty unless the value travels in the query.
-	value     any
+	value     any    // It is an error if the option's arguments were wrong.
 }
 
 // Bucket names the bucket, for any call or atomic entry. Without it, a call uses the default bucket.
@@ -75,9 +75,11 @@ func (o Option) isAmong(names string) bool {
 // checkOptions accepts Bucket and the options in names, which are separated by blanks.
 func checkOptions(call string, opts options, names string) error {
 	for _, o := range opts {
-		switch {
+		switch refusal, _ := o.value.(error); {
 		case !o.isAmong(names):
 			return invalid("%s does not take the option %q", call, o.name)
+		case refusal != nil:
+			return refusal
 		case o.name == "OperationID" && !idForm.MatchString(o.value.(string)):
 			return invalid("%q is not an operation id", o.value)
 		case o.name == "Replacing" && !headerWord.MatchString(o.value.(string)):
@@ -95,6 +97,15 @@ func (opts options) only(names string) (kept options) {
 		}
 	}
 	return kept
+}
+
+func (opts options) has(name string) bool {
+	for _, o := range opts {
+		if o.name == name {
+			return true
+		}
+	}
+	return false
 }
 
 // valueOf returns the value of the named option, or else the fallback.
@@ -117,6 +128,9 @@ func newRequest(kind requestKind, method, path string, opts options, result any)
 			r.header.Set(contextHeader, text)
 		case o.name == "OperationID":
 			r.id, r.unknown = text, true
+		case o.name == "Index":
+			r.query.Set("index", o.value.(indexQuery).name)
+			r.query.Set("equal", o.value.(indexQuery).equal)
 		case text == "":
 			r.query.Del(o.parameter)
 		case o.parameter != "":

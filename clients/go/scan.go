@@ -13,13 +13,13 @@ func Start(key string) Option { return Option{"Start", "from_b64", inQuery(key)}
 // Until limits the scan of a group to the keys below this whole key.
 func Until(key string) Option { return Option{"Until", "until_b64", inQuery(key)} }
 
-// Reverse begins the scan of a group at its highest key.
+// Reverse begins the scan of a group or of an index at its end.
 func Reverse() Option { return Option{"Reverse", "reverse", true} }
 
 // KeysOnly leaves the values out of a scan.
 func KeysOnly() Option { return Option{"KeysOnly", "values", false} }
 
-// PageSize is the most keys that a scan fetches at once. The default is 1,000.
+// PageSize is the most keys that a scan fetches at once. The default is 1,000, or 100 for an index.
 func PageSize(keys int) Option { return Option{"PageSize", "limit", keys} }
 
 // Limit ends a scan after so many keys.
@@ -54,7 +54,7 @@ type Scanner struct {
 }
 
 // Scan lists the keys with a prefix. They come in byte order if the prefix names a group of an ordered bucket.
-// Any other scan walks the whole bucket in hash order.
+// Any other scan walks the whole bucket in hash order, unless it has the option Index.
 func (s *Store) Scan(prefix string, opts ...Option) *Scanner {
 	defaults := options{{parameter: "prefix_b64", value: inQuery(prefix)}, {parameter: "values", value: true}}
 	all := append(defaults, opts...)
@@ -74,6 +74,8 @@ func checkScan(opts options) error {
 		return invalid("Limit must be at least 1")
 	case valueOf(opts, "Follow", false):
 		return checkOptions("Scan with Follow", opts, shared+" Follow")
+	case opts.has("Index"):
+		return checkOptions("Scan with Index", opts, shared+" Reverse After Index StartValue UntilValue")
 	}
 	return checkOptions("Scan", opts, shared+" Reverse After")
 }
@@ -88,6 +90,9 @@ func (s *Scanner) Next(ctx context.Context) bool {
 	}
 	s.entry, s.page = s.page[0].entry(), s.page[1:]
 	s.entry.KeyOnly = !valueOf(s.opts, "KeysOnly", true) // The option holds the parameter "values".
+	if s.entry.Cursor != "" {
+		s.before = s.entry.Cursor
+	}
 	s.left--
 	return true
 }
@@ -133,7 +138,8 @@ func (s *Scanner) follow(ctx context.Context, opts options) error {
 }
 
 // Cursor is the argument of After for a later scan of the same range. It is exact once Next has returned false, and
-// empty only if the range has ended. Before that, it repeats the keys of the present page. Follow has no cursor.
+// empty only if the range has ended. Before that, it repeats the keys of the present page, unless the scan reads an
+// index. Follow has no cursor.
 func (s *Scanner) Cursor() string {
 	cursor, hasEnded := s.after, s.done
 	if len(s.page) > 0 {

@@ -29,6 +29,25 @@ await test("bad arguments are named, and write nothing", async () => {
   assert.equal((await db.get("bad")).found, false);
 });
 
+await test("a scan of an index checks its arguments, and its cursor is exact within a page", async () => {
+  const bucket = "typescript-indexed", index = "by-n";
+  await db.createBucket(bucket, { indexes: { [index]: ["n:number"] } });
+  for (const n of [1, 2, 3]) await db.put(String(n), JSON.stringify({ n }), { bucket });
+  const scan = db.scan("", { bucket, index });
+  await scan.next();
+  assert.equal(String((await db.scan("", { bucket, index, after: scan.cursor }).next()).value?.key), "2");
+
+  /** @type {[any, RegExp][]} */
+  const cases = [
+    [{ equal: [1] }, /needs an index/], [{ index, equal: "1" }, /must be an array/], [{ start: 0 }, /start must be/],
+    [{ index, equal: new Array(1) }, /a value of equal/], [{ index, until: NaN }, /until must be finite/],
+    [{ index, follow: true }, /can't follow/],
+  ];
+  for (const [options, cause] of cases) await assert.rejects(db.scan("", { bucket, ...options }).next(), cause);
+  // @ts-expect-error JSON would lose the entries of a Map.
+  await assert.rejects(db.createBucket("mapped", { indexes: new Map([[index, ["n"]]]) }), /plain object/);
+});
+
 await test("every call refuses an option that it doesn't take", async () => {
   const key = "misspelled";
   /** @type {any} */

@@ -17,7 +17,7 @@ export abstract class RingkvError extends Error {
   abstract readonly outcome: "failed" | "unknown";
   /** The entry that has failed an atomic write, counted from 0. */
   readonly index?: number;
-  /** Tells errors with the same code apart, as "OUT_OF_BOUNDS" and "BUCKET_FULL" do. */
+  /** Tells errors with the same code apart, as "OUT_OF_BOUNDS", "NO_SUCH_INDEX" and "INDEX_BUILDING" do. */
   readonly reason?: string;
   /** After an unknown outcome, repeat the call with this option to apply the write at most once. */
   readonly operationId?: string;

@@ -21,16 +21,16 @@ export const PUT_MANY: Names<options.PutManyOptions> =
 export const PUT_ITEM: Names<options.PutItem> = { key: true, value: true, context: true, ifRevision: true, ttl: true };
 export const SCAN: Names<options.ScanOptions> = {
   ...CALL, start: true, until: true, reverse: true, keysOnly: true, pageSize: true, scope: true, limit: true,
-  after: true, follow: true,
+  after: true, follow: true, index: true, equal: true,
 };
 export const WATCH: Names<options.WatchOptions> = { ...CALL, after: true };
 export const LOCK: Names<options.LockOptions> = { ...CALL, lease: true, wait: true, owner: true };
 export const BUCKET: Names<options.BucketOptions> = {
   timeout: true, signal: true, conflict: true, separator: true, r: true, w: true, ttl: true, scope: true, existOk: true,
-  changeExisting: true,
+  changeExisting: true, indexes: true,
 };
 export const BUCKET_CHANGE: Names<options.BucketChange> =
-  { timeout: true, signal: true, r: true, w: true, ttl: true, scope: true, maxBytes: true };
+  { timeout: true, signal: true, r: true, w: true, ttl: true, scope: true, maxBytes: true, indexes: true };
 
 /** Returns `given`, or throws a TypeError. An option whose value is undefined counts as absent. */
 export function checkOptions<T extends object>(given: T, names: Names<T>): T {

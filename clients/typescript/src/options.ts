@@ -75,19 +75,29 @@ export interface ModifyOptions extends GetOptions, Pick<PutOptions, "w" | "durab
   attempts?: number;
 }
 
-/** Only the scan of a group in an ordered bucket takes `start`, `until`, `reverse` and `follow`. */
+/** A value of an indexed field. Use a bigint or a string for an integer above 2^53. */
+export type IndexValue = string | number | bigint | boolean;
+
+/** Maps the name of each index to its one to three fields, as in `{ "by-age": ["status", "created:number"] }`. */
+export type Indexes = Readonly<Record<string, readonly string[]>>;
+
+/** Only the scan of a group or of an index takes `start`, `until` and `reverse`. Only a group takes `follow`. */
 export interface ScanOptions extends CallOptions {
-  /** Only this whole key and higher ones. */
-  start?: Bytes;
-  /** Only keys below this whole key. */
-  until?: Bytes;
+  /** Reads this index of the bucket, in the order of its fields. The prefix must be empty. */
+  index?: string;
+  /** The values of the index's leading fields. `start` and `until` then bound the next field. */
+  equal?: readonly IndexValue[];
+  /** Only this whole key and higher ones, or with an index this value and higher ones. */
+  start?: Bytes | IndexValue;
+  /** Only keys below this whole key, or with an index below this value. */
+  until?: Bytes | IndexValue;
   reverse?: boolean;
   keysOnly?: boolean;
   /** The most keys in one request. It doesn't end the scan. */
   pageSize?: number;
   /** Ends the scan after so many keys. */
   limit?: number;
-  /** The `cursor` of an earlier scan of the same range. */
+  /** The `cursor` of an earlier scan of the same range, or of one row of an index. */
   after?: string;
   /** Waits for keys above the last one, and outlasts an outage as a watch does. */
   follow?: boolean;
@@ -118,13 +128,20 @@ export interface BucketOptions extends Omit<CallOptions, "bucket"> {
   /** Values expire after so many milliseconds. */
   ttl?: number;
   scope?: Scope;
-  /** Also succeeds if the bucket exists with this conflict rule and separator. Its other settings stay as they are. */
+  indexes?: Indexes;
+  /**
+   * Also succeeds if the bucket exists with this conflict rule and separator. It then gets the indexes that it lacks,
+   * and its other settings stay as they are.
+   */
   existOk?: boolean;
   /** It is like `existOk`, but the bucket gets the settings that this call gives. */
   changeExisting?: boolean;
 }
 
 /** Absent settings stay as they are. A `ttl` or `maxBytes` of 0 removes that limit. */
-export interface BucketChange extends Omit<BucketOptions, "conflict" | "separator" | "existOk" | "changeExisting"> {
+export interface BucketChange
+  extends Omit<BucketOptions, "conflict" | "separator" | "indexes" | "existOk" | "changeExisting"> {
   maxBytes?: number;
+  /** Adds the indexes that have fields, and drops those that are null. The members build an index in the background. */
+  indexes?: Readonly<Record<string, readonly string[] | null>>;
 }

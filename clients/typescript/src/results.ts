@@ -16,6 +16,7 @@ export interface EntryJson {
   members_b64?: string[];
   expires_at?: string;
   unconfirmed?: boolean;
+  cursor?: string;
 }
 
 export interface ReceiptJson {
@@ -42,7 +43,7 @@ export class Entry {
   readonly found: boolean;
   /** An absent key has none. Several are siblings, which come from concurrent writes. */
   readonly values: readonly Buffer[];
-  /** Give it to a write to replace exactly these values. A scan has contexts only within a group. */
+  /** Give it to a write to replace exactly these values. A scan has contexts only within a group or an index. */
   readonly context: string;
   /** It is 0 for an absent key, and outside consistent buckets. Revisions stay below 2^53, so they are exact. */
   readonly revision: number;
@@ -53,6 +54,8 @@ export class Entry {
   readonly expiresAt?: Date;
   /** Too few replicas are known to hold this state, so a later get may return an older one. */
   readonly unconfirmed: boolean;
+  /** The row of an index has one. Give it as `after` to continue the scan behind this row. */
+  readonly cursor?: string;
 
   /** @internal */
   constructor(json: EntryJson, found = Boolean(json.values?.length || json.type)) {
@@ -66,6 +69,7 @@ export class Entry {
     this.members = json.members_b64?.map(fromBase64) ?? [];
     this.expiresAt = json.expires_at === undefined ? undefined : dateOf(json.expires_at);
     this.unconfirmed = json.unconfirmed ?? false;
+    this.cursor = json.cursor;
   }
 
   /** The only value, or undefined if the key is absent. Siblings give a FailedError with the code SIBLINGS. */

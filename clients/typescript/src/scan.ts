@@ -1,13 +1,16 @@
 import type { Call } from "./call";
 import { type Cluster, POLL_MS } from "./cluster";
-import { base64url, type Bytes, fromBase64, inRange, optional } from "./encoding";
+import { base64url, type Bytes, fromBase64, inRange } from "./encoding";
 import type { Request } from "./endpoint";
 import { isTransient } from "./errors";
+import { rangeOf } from "./indexes";
 import { WATCH_RETRY_MS } from "./keys";
 import type { ScanOptions } from "./options";
 import { Entry, type EntryJson } from "./results";
 
 const PAGE_SIZE_DEFAULT = 1000;
+/** Each row of an index costs the node a get. */
+const INDEX_PAGE_SIZE_DEFAULT = 100;
 /** It lies before the first page, and is not empty, so that `while (cursor)` goes on. No node sees it. */
 const START_CURSOR = "(start)";
 
@@ -19,7 +22,8 @@ interface PageJson {
 export interface Scan extends AsyncGenerator<Entry, void> {
   /**
    * Give it as `after` to a later scan of the same range. It is exact after `limit` keys, and undefined if the range
-   * has ended. If you leave the loop earlier, it repeats the keys of the present page. `follow` has no cursor.
+   * has ended. If you leave the loop earlier, it repeats the keys of the present page, unless the scan reads an index.
+   * `follow` has no cursor.
    */
   readonly cursor: string | undefined;
 }
@@ -28,8 +32,7 @@ export interface Scan extends AsyncGenerator<Entry, void> {
 function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions) {
   const query = {
     prefix_b64: base64url("prefix", prefix),
-    from_b64: optional(base64url, "start", options.start),
-    until_b64: optional(base64url, "until", options.until),
+    ...rangeOf(options),
     reverse: options.reverse,
     values: !options.keysOnly,
     scope: options.scope,
@@ -54,7 +57,7 @@ function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptio
 }
 
 export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions): Scan {
-  const { follow, pageSize = PAGE_SIZE_DEFAULT } = options;
+  const { follow, pageSize = options.index ? INDEX_PAGE_SIZE_DEFAULT : PAGE_SIZE_DEFAULT } = options;
   if (follow && (options.reverse || options.after)) throw new TypeError("follow takes neither reverse nor after");
   let left = Math.floor(inRange("limit", options.limit ?? Infinity, 1));
   let cursor: string | undefined = options.after || START_CURSOR;
@@ -67,7 +70,7 @@ export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanO
       left -= entries.length;
       for (const entry of entries) {
         call.check();
-        if (entry === entries.at(-1)) cursor = after ?? undefined;
+        cursor = entry === entries.at(-1) ? after ?? undefined : entry.cursor ?? cursor;
         yield new Entry(entry, true);
       }
       cursor = after ?? undefined;

@@ -5,6 +5,7 @@ import { Cluster } from "./cluster";
 import { base64, type Bytes, bytesOf, decimal, duration, inRange, type Integer, optional } from "./encoding";
 import { Endpoint } from "./endpoint";
 import { FailedError, type RingkvError } from "./errors";
+import { definitions } from "./indexes";
 import * as keys from "./keys";
 import { Lease } from "./lease";
 import { Lock } from "./lock";
@@ -125,6 +126,7 @@ export class Store {
   /**
    * Lists the keys with a prefix. It reads the whole bucket in hash order, unless the prefix names a group.
    * To resume a group's scan, pass the last key as `until` in reverse, or else with a zero byte appended as `start`.
+   * With the option `index`, it lists the keys by the fields of their values.
    */
   scan(prefix: Bytes = "", options: ScanOptions = {}): Scan {
     return scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
@@ -173,25 +175,29 @@ export class Store {
     const { conflict, r, w, scope, timeout, signal } = names.checkOptions(options, names.BUCKET);
     const ttl = optional(duration, "ttl", options.ttl);
     const separator_b64 = optional(base64, "separator", options.separator);
-    const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64 });
+    const indexes = optional(definitions, "indexes", options.indexes);
+    const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64, indexes });
     const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
     try {
       await this.#cluster.writeOnce(call, { method: "POST", path: "/v1/buckets", body });
     } catch (error) {
       const exists = error instanceof FailedError && error.reason === "BUCKET_EXISTS";
       if (!exists || !(options.existOk || options.changeExisting)) throw error;
-      if (options.changeExisting && (r ?? w ?? scope ?? ttl) !== undefined) {
-        const change = JSON.stringify({ r, w, scope, ttl });
+      const settings = options.changeExisting ? { r, w, scope, ttl } : {};
+      // The node leaves the ring as it is if the bucket has all these indexes.
+      const change = JSON.stringify({ ...settings, indexes: Object.keys(indexes ?? {}).length ? indexes : undefined });
+      if (change !== "{}") {
         await this.#cluster.writeOnce(call, { method: "PATCH", path: bucketPath(name), body: change });
       }
     }
   }
 
-  /** Changes a bucket's settings. It needs the role admin. */
+  /** Changes a bucket's settings, and adds or drops indexes. It needs the role admin. */
   async changeBucket(name: string, change: BucketChange): Promise<void> {
     const { r, w, scope, maxBytes, timeout, signal } = names.checkOptions(change, names.BUCKET_CHANGE);
     const max_size = maxBytes === 0 ? "none" : optional(decimal, "maxBytes", maxBytes);
-    const body = JSON.stringify({ r, w, scope, max_size, ttl: optional(duration, "ttl", change.ttl) });
+    const indexes = optional(definitions, "indexes", change.indexes);
+    const body = JSON.stringify({ r, w, scope, max_size, indexes, ttl: optional(duration, "ttl", change.ttl) });
     const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
     await this.#cluster.writeOnce(call, { method: "PATCH", path: bucketPath(name), body });
   }

@@ -12,6 +12,7 @@ import (
 	"log"
 	"os"
 	"runtime"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -43,6 +44,10 @@ type request struct {
 	Operations, Entries, Items              []request
 	Attempts, Limit                         *int
 	Reverse                                 bool
+	Index                                   *string
+	Equal                                   []any
+	Indexes                                 []request
+	Fields                                  []string
 
 	Amount      *int64   `json:",string"`
 	IfRevision  *uint64  `json:"if_revision,string"`
@@ -51,6 +56,7 @@ type request struct {
 	OrderedBy   string   `json:"ordered_by"`
 	KeysOnly    bool     `json:"keys_only"`
 	Change      bool     `json:"change_existing"`
+	ExistOK     bool     `json:"exist_ok"`
 	PageSize    *int     `json:"page_size"`
 	Timeout     *int     `json:"timeout_ms"`
 	TTL         *int     `json:"ttl_ms"`
@@ -58,6 +64,8 @@ type request struct {
 	Wait        *int     `json:"wait_ms"`
 	MaxBytes    *uint64  `json:"max_bytes"`
 	Cancel      *float64 `json:"cancel_ms"`
+	StartValue  *any     `json:"start_value"`
+	UntilValue  *any     `json:"until_value"`
 }
 
 var (
@@ -86,6 +94,25 @@ func add[T any](opts []ringkv.Option, value *T, option func(T) ringkv.Option) []
 	return append(opts, option(*value))
 }
 
+func indexValue(value any) any {
+	wrapped, isInteger := value.(object)
+	if !isInteger {
+		return value
+	}
+	if signed, err := strconv.ParseInt(wrapped["integer"].(string), 10, 64); err == nil {
+		return signed
+	}
+	unsigned, _ := strconv.ParseUint(wrapped["integer"].(string), 10, 64)
+	return unsigned
+}
+
+func (r request) indexChange() ringkv.Option {
+	if r.Fields == nil {
+		return ringkv.DropIndex(r.Name)
+	}
+	return ringkv.AddIndex(r.Name, r.Fields...)
+}
+
 func (r request) options() []ringkv.Option {
 	opts := add(nil, r.Bucket, ringkv.Bucket)
 	opts = add(opts, r.Context, ringkv.Replacing)
@@ -102,6 +129,9 @@ func (r request) options() []ringkv.Option {
 	opts = add(opts, r.TTL, func(n int) ringkv.Option { return ringkv.TTL(ms(n)) })
 	opts = add(opts, r.Lease, func(n int) ringkv.Option { return ringkv.Lease(ms(n)) })
 	opts = add(opts, r.Wait, func(n int) ringkv.Option { return ringkv.Wait(ms(n)) })
+	opts = add(opts, r.Index, func(name string) ringkv.Option { return ringkv.Index(name, each(r.Equal, indexValue)...) })
+	opts = add(opts, r.StartValue, func(value any) ringkv.Option { return ringkv.StartValue(indexValue(value)) })
+	opts = add(opts, r.UntilValue, func(value any) ringkv.Option { return ringkv.UntilValue(indexValue(value)) })
 	if r.Reverse {
 		opts = append(opts, ringkv.Reverse())
 	}
@@ -186,7 +216,7 @@ func entry(e ringkv.Entry) object {
 		fields[toHex(name)] = toHex(value)
 	}
 	out := object{"key": toHex(e.Key), "values": each(e.Values, toHex[[]byte]), "revision": fmt.Sprint(e.Revision),
-		"context": e.Context, "type": e.Type, "fields": fields, "members": each(e.Members, toHex[string])}
+		"context": e.Context, "type": e.Type, "fields": fields, "members": each(e.Members, toHex[string]), "cursor": e.Cursor}
 	if !e.ExpiresAt.IsZero() {
 		out["expires_at_ms"] = e.ExpiresAt.UnixMilli()
 	}
@@ -273,10 +303,13 @@ func (r request) call(ctx context.Context) (any, error) {
 		return nil, db.Close()
 	case "create_bucket":
 		config := ringkv.BucketConfig{Conflict: ringkv.Conflict(r.Conflict), Separator: r.OrderedBy,
-			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change}
+			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change, ExistOK: r.ExistOK, Indexes: map[string][]string{}}
+		for _, index := range r.Indexes {
+			config.Indexes[index.Name] = index.Fields
+		}
 		return nil, db.CreateBucket(ctx, r.Name, config)
 	case "update_bucket":
-		return nil, db.ChangeBucket(ctx, r.Name, opts...)
+		return nil, db.ChangeBucket(ctx, r.Name, append(opts, each(r.Indexes, request.indexChange)...)...)
 	case "drop_bucket":
 		return nil, db.DropBucket(ctx, r.Name)
 	case "get":

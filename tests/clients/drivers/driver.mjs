@@ -12,6 +12,8 @@ const optional = (convert) => (value) => value === undefined ? undefined : conve
 const bytes = optional((text) => Buffer.from(text, "hex"));
 const integer = optional(BigInt);
 const number = optional(Number);
+const indexValueOf = (value) => value?.integer ? BigInt(value.integer) : value;
+const indexesOf = optional((list) => Object.fromEntries(list.map(({ name, fields }) => [name, fields ?? null])));
 const hex = (buffer) => buffer.toString("hex");
 const receiptOf = (receipt) => ({ revision: String(receipt.revision), operation_id: receipt.operationId });
 const appended = (entry, request) => Buffer.concat([...entry.values, bytes(request.value ?? "")]);
@@ -55,6 +57,8 @@ function optionsOf(json) {
     conflict: json.conflict, separator: json.ordered_by, lease: json.lease_ms, wait: json.wait_ms, owner: json.owner,
     start: bytes(json.start), until: bytes(json.until), reverse: json.reverse, keysOnly: json.keys_only,
     pageSize: json.page_size, limit: json.limit, maxBytes: json.max_bytes, changeExisting: json.change_existing,
+    existOk: json.exist_ok, index: json.index, equal: json.equal?.map(indexValueOf), indexes: indexesOf(json.indexes),
+    ...(json.index && { start: indexValueOf(json.start_value), until: indexValueOf(json.until_value) }),
   };
 }
 

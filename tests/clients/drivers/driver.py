@@ -9,6 +9,8 @@ import ringkv.aio
 
 CONVERSIONS = {**dict.fromkeys("key value prefix start until context field member".split(), bytes.fromhex),
                "if_revision": int, "amount": int,
+               "equal": lambda values: [index_value_of(value) for value in values],
+               "indexes": lambda indexes: {index["name"]: index.get("fields") for index in indexes},
                "keys": lambda keys: [bytes.fromhex(key) for key in keys],
                "items": lambda items: [(bytes.fromhex(each["key"]), bytes.fromhex(each["value"])) for each in items],
                "operations": lambda operations: [operation_of(**arguments_of(each)) for each in operations],
@@ -19,6 +21,10 @@ def arguments_of(request):
     return {name.removesuffix("_ms"): value / 1000 if name.endswith("_ms") else
             CONVERSIONS[name](value) if name in CONVERSIONS else value
             for name, value in request.items() if value is not None}
+
+
+def index_value_of(value):
+    return int(value["integer"]) if isinstance(value, dict) else value
 
 
 def operation_of(op, **given):
@@ -123,7 +129,9 @@ class Calls:
     async def runs(self, **_):
         return self.run_count
 
-    async def scan(self, **options):
+    async def scan(self, start_value=None, until_value=None, **options):
+        if "index" in options:
+            options.update(start=index_value_of(start_value), until=index_value_of(until_value))
         return [entry async for entry in self.db.scan(**options)]
 
     async def watch(self, handle, **options):
