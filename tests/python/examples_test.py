@@ -1,8 +1,12 @@
 """The Python example, and the code blocks of the pages about Python, C, watches and modelling."""
+import os
 import sys
 import unittest
 
 from support import LIBRARY, ROOT, TestCase, code_blocks
+
+from pages import commands
+from processes import BIN
 
 # Runs behind the blocks of docs/modelling.md, with their functions.
 RACES = """
@@ -11,14 +15,17 @@ from concurrent.futures import ThreadPoolExecutor
 db = ringkv.connect(os.environ["RINGKV_NODE"].split(","))
 db.increment("ink", 5, bucket="stock")
 with ThreadPoolExecutor(4) as pool:
-    sold = sum(pool.map(lambda order: buy(f"c{order}", "ink"), range(12)))
+    sold = sum(pool.map(lambda order: buy(f"d{order}", "ink", 1), range(12)))
     print(sold, "sold,", db.get("ink", bucket="stock").values, "left")
-    list(pool.map(lambda status: db.transact(lambda tx: set_status(tx, "a1", status), timeout=30), "xxyyzz"))
+    list(pool.map(lambda status: set_status("a1", status), "xxyyzz"))
     print(sum(pool.map(lambda user: claim("Grace", b"%d" % user), range(12))), "owner")
+    sent = []
+    list(pool.map(work, [sent.append] * 4))
 assert claim("ada", b"user-1")
-index = {entry.key for entry in db.scan(bucket="by-status")}
-assert index == {entry.values[0] + b"/" + entry.key for entry in db.scan(bucket="orders")}
-print(len(index), "indexed,", len(list(db.scan(bucket="outbox"))), "queued")
+db.put("spent", b'{"run_at": 0, "tries": 8}', bucket="jobs")
+work(sent.append)
+assert [entry.key for entry in db.scan(bucket="jobs")] == [b"spent"] and not list(db.scan(bucket="jobs", index="due"))
+print(len(list(db.scan(bucket="orders", index="by-status"))), "indexed,", len(sent), "sent")
 """
 
 
@@ -42,9 +49,19 @@ class Examples(TestCase):
         answer = self.run_program(sys.executable, "-c", script, RINGKV_NODE=peer.client_address)
         self.assertEqual((answer.returncode, answer.stderr), (0, ""))
         self.assertEqual(answer.stdout.splitlines(),
-                         ["True True False", "[b'packed/a1']", "mail for b'a1'",
+                         ["True True False", "[b'a1']", "b'c3' b'b2'", "[b'b2', b'c3', b'a1']",
+                          "mail for a1", "mail for b2", "mail for c3",
                           "{b'pencil': b'2'}", "1", "[b'filled her cart', b'signed up']", "b'paid'",
-                          "5 sold, [b'0'] left", "1 owner", "6 indexed, 5 queued"])
+                          "5 sold, [b'0'] left", "1 owner", "8 indexed, 5 sent"])
+
+    def test_the_sql_of_the_modelling_page_prints_what_it_shows(self):
+        page, peer = ROOT / "docs/modelling.md", self.open_peer(client_address="127.0.0.1:0")
+        variables = {"RINGKV_NODE": peer.client_address, "PATH": f"{BIN.resolve()}:{os.environ['PATH']}"}
+        self.run_program(sys.executable, "-c", "\n".join(code_blocks(page, "python")), **variables).check_returncode()
+        dump, query = commands(page)
+        for command, shown in (dump, query):
+            answer = self.run_program("sh", "-c", command, **variables)
+            self.assertEqual((answer.returncode, answer.stdout), (0, shown), answer.stderr)
 
     def test_the_program_of_the_c_page_compiles_and_runs(self):
         (self.folder / "hello.c").write_text("\n".join(code_blocks(ROOT / "docs/c-api.md", "c")))
