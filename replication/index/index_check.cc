@@ -137,7 +137,10 @@ void IndexCheck::tick(Moment moment, MessageOutbox& outbox) {
   if (state_.counting.empty() || !can_step()) return;
   const auto interval_ms =
       static_cast<uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(parts_.interval).count());
-  if (is_done && interval_ms != 0 && milliseconds(moment.wall_now) >= state_.checked_ms + interval_ms) {
+  // A clock that was far ahead at the last check must not put off the next one.
+  const uint64_t now_ms = milliseconds(moment.wall_now);
+  const uint64_t apart_ms = std::max(now_ms, state_.checked_ms) - std::min(now_ms, state_.checked_ms);
+  if (is_done && interval_ms != 0 && apart_ms >= interval_ms) {
     begin(CheckWalk::kRecords);
     save();
   }
@@ -235,7 +238,7 @@ std::vector<IndexProgress> IndexCheck::progress() const {
 void IndexCheck::add_to(Metrics& metrics) const {
   metrics.gauge("indexes.building", state_.counting.size() - state_.ready.size(),
                 "Indexes that this node has yet to build.");
-  metrics.gauge("indexes.checking", state_.walk == CheckWalk::kNone ? 0 : 1,
+  metrics.gauge("indexes.checking", state_.walk == CheckWalk::kNone && awaited_ == 0 ? 0 : 1,
                 "1 while the node builds, cleans or verifies its indexes.");
   metrics.counter("indexes.corrections", corrections_,
                   "Index entries that a check has found missing or stray.");
