@@ -541,52 +541,52 @@ RINGKV_PLANT(kMixCuts, "mix-cuts", "a backup goes on in a new cut, and still cla
 
 // Indexes
 RINGKV_PLANT(kIndexEntriesLater, "entries-later", "entries are written one batch after their record",
-             "seeds")
+             "simulation:IndexedWrites.CommitARecordWithItsEntries")
 RINGKV_PLANT(kIndexSkipsErasure, "skip-erasure", "a record is erased without its entries",
-             "seeds")
+             "simulation:IndexedWrites.EraseEntriesWithTheirRecord")
 RINGKV_PLANT(kIndexByClock, "derive-by-clock", "a version with an expiry counts as expired, and has no entry",
-             "seeds")
+             "simulation:IndexedWrites.ListAValueUntilItExpires")
 RINGKV_PLANT(kIndexFirstSibling, "first-sibling", "only one sibling gets an entry",
-             "seeds")
+             "simulation:IndexedWrites.ListEverySibling")
 RINGKV_PLANT(kIndexIgnoresIntent, "index-ignore-intent", "an intent's next value gets no entry",
-             "seeds")
+             "simulation:IndexedWrites.ListTheNextValueOfACommittedIntent")
 RINGKV_PLANT(kIndexIntentOnly, "intent-only", "the value beside an intent gets no entry",
-             "seeds")
+             "simulation:IndexedWrites.ListTheValueBesideAnIntent")
 RINGKV_PLANT(kIndexMergedHash, "merged-hash", "hashes are indexed in a bucket that merges them",
-             "seeds")
+             "simulation:IndexedWrites.ListHashesOnlyInConsistentBuckets")
 RINGKV_PLANT(kReuseIndexId, "reuse-id", "a new index takes the id of a dropped one",
-             "seeds")
+             "simulation:IndexBuilds.BeginAgainForANewIndexOfTheSameName")
 RINGKV_PLANT(kIndexCheckEarly, "check-early", "a check starts before the earlier batches are committed",
-             "seeds")
+             "simulation:IndexBuilds.WaitForEarlierBatches")
 RINGKV_PLANT(kIndexOwnedOnly, "owned-only", "a check skips the records of former partitions",
-             "seeds")
+             "simulation:IndexBuilds.IncludeFormerPartitions")
 RINGKV_PLANT(kIndexTrustsWorker, "trust-worker", "the commit thread applies what the worker found, without reading the record",
-             "seeds")
+             "simulation:IndexBuilds.LetTheCommitThreadDecide")
 RINGKV_PLANT(kIndexReadyEarly, "ready-early", "an index is ready before its last entries are committed",
-             "seeds")
+             "simulation:IndexBuilds.AreReadyOnlyAfterTheirCommit")
 RINGKV_PLANT(kIndexKeepsDropped, "keep-dropped", "no check follows the drop of a partition",
-             "seeds")
+             "simulation:IndexBuilds.CleanUpAfterADroppedPartition")
 RINGKV_PLANT(kIndexIgnoresDamage, "ignore-damage", "an index stays ready after a file was set aside",
-             "seeds")
+             "simulation:IndexBuilds.BeginAgainAfterDamage")
 RINGKV_PLANT(kIndexCountsUnready, "count-unready", "a member answers while it builds",
-             "seeds")
+             "simulation:IndexQuorums.LeaveOutAMemberThatBuilds")
 RINGKV_PLANT(kIndexCountsIncomplete, "index-count-incomplete", "a member answers while it catches up",
-             "seeds")
+             "simulation:IndexQuorums.LeaveOutAMemberThatCatchesUp")
 RINGKV_PLANT(kIndexAnyEpoch, "any-epoch", "a member answers a coordinator that has another ring",
-             "seeds")
+             "simulation:IndexQuorums.LeaveOutAMemberWithAnotherRing")
 RINGKV_PLANT(kIndexCountsMembers, "count-members", "a majority of the members suffices, whatever they own",
-             "seeds")
+             "simulation:IndexQuorums.AreNeededForEveryPartition")
 RINGKV_PLANT(kIndexPastHorizon, "past-horizon", "a page goes beyond the point where a member has stopped",
-             "seeds")
+             "simulation:IndexPages.EndAtTheHorizon")
 RINGKV_PLANT(kIndexOneReplica, "one-replica", "a row comes from one replica",
-             "seeds")
+             "simulation:IndexPages.ShowNoRowOfAStaleReplica")
 RINGKV_PLANT(kIndexNoRecheck, "no-recheck", "a row keeps its entry's position, whatever the get returns",
-             "seeds")
+             "simulation:IndexPages.LeaveOutAKeyThatNoLongerMatches")
 RINGKV_PLANT(kIndexDropsMoved, "drop-moved", "a key is left out if the get finds it at another position",
-             "seeds")
+             "simulation:IndexPages.ListAMovedKeyAtItsNewPosition")
 RINGKV_PLANT(kIndexSkipsFailedGet, "skip-failed-get", "a page goes on after a failed get",
-             "seeds")
+             "simulation:IndexPages.EndAtAFailedGet")
 RINGKV_PLANT(kIndexCursorWithoutKey, "cursor-without-key", "the cursor holds only the fields",
-             "seeds")
+             "simulation:IndexPages.ContinueAmongEqualFields")
 RINGKV_PLANT(kIndexNoBudget, "no-budget", "a page makes any number of gets",
-             "seeds")
+             "simulation:IndexPages.EndAfterTheirBudgetOfGets")

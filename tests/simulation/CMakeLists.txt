@@ -39,6 +39,10 @@ set_tests_properties(simulation_atomic_seeds simulation_atomic_liveness_seeds si
 add_test(NAME simulation_backup_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 200 safety off --backups 0.5)
 add_test(NAME simulation_backup_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off "--backups --sites" 0.5)
 set_tests_properties(simulation_backup_seeds simulation_backup_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_index_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 200 safety off --indexes 1)
+add_test(NAME simulation_index_site_seeds
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off "--indexes --atomic --ordered --sites" 0.5)
+set_tests_properties(simulation_index_seeds simulation_index_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 # In this run, a pull is still under way when the copies become equal.

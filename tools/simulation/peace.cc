@@ -8,6 +8,7 @@
 #include "replication/watch/group/group_views.h"
 #include "tools/simulation/checkers/checkers.h"
 #include "tools/simulation/checkers/copies_checker.h"
+#include "tools/simulation/checkers/entries_checker.h"
 #include "tools/simulation/checkers/peace_checker.h"
 #include "tools/simulation/cut_off_sites.h"
 
@@ -265,6 +266,9 @@ std::optional<Violation> Peace::what_is_lacking(const SimulatedNode& node) const
   if (auto violation = change_under_way(node, life.ring().description())) return violation;
   if (life.wholeness().incomplete() > 0)
     return Violation{"L3", cat(node.name(), " still lacks ", life.wholeness().incomplete(), " partitions")};
+  // The node would open its store again during the last reads.
+  if (life.ring().description().index_count() > 0 && check_index_entries(node.disk()).is_damaged)
+    return Violation{"I19", cat(node.name(), " doesn't find its damaged file")};
   if (ring_.gone().empty() && figures["transient.blocked"] > 0)
     return Violation{"tombstones",
                      cat(node.name(), " can't let go of what was deleted: it waits for", blocking(node))};
@@ -366,9 +370,10 @@ size_t Peace::connections_max() const {
   const size_t watchers = ring_.watch_load() == nullptr ? 0 : ring_.watch_load()->client_names().size();
   const size_t of_registers =
       ring_.registers() == nullptr ? 0 : ring_.registers()->load().client_names().size();
+  const size_t scanners = ring_.indexes() == nullptr ? 0 : ring_.indexes()->client_names().size();
   constexpr size_t kOfColdKeys = 1;
   return ring_.workload().client_names().size() + kOfColdKeys + users + updaters + watchers + of_registers +
-         kConnectionsPerPeer * ring_.nodes().size();
+         scanners + kConnectionsPerPeer * ring_.nodes().size();
 }
 
 }  // namespace ringkv::simulation

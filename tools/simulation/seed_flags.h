@@ -27,6 +27,7 @@ struct SeedFlags {
   bool consistent = false;
   bool atomic = false;
   bool backups = false;
+  bool indexes = false;
   bool sites = false;
   std::string layout;
   uint32_t jobs = 1;

@@ -125,6 +125,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.updates) add_update_load();
   if (settings_.ordered) add_watch_load();
   if (settings_.consistent) add_registers();
+  if (settings_.indexes) add_indexes();
   if (settings_.consistent || has_secret()) watch_frames();
   add_nemesis();
   if (layout_) add_sites();
@@ -168,10 +169,15 @@ void SimulatedRing::add_nemesis() {
   if (registers_ != nullptr) {
     for (std::string& name : registers_->load().client_names()) setting.clients.push_back(std::move(name));
   }
+  if (indexes_ != nullptr) {
+    for (std::string& name : indexes_->client_names()) setting.clients.push_back(std::move(name));
+  }
+  setting.damages_indexes = settings_.indexes;
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
   setting.needs_all_members = [this] {
     if (registers_ != nullptr && registers_->awaits_feature()) return true;
+    if (indexes_ != nullptr && !indexes_->is_set_up()) return true;
     return (settings_.consistent || settings_.ordered) && !workload_->ready();
   };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
@@ -188,6 +194,9 @@ void SimulatedRing::add_sites() {
   for (size_t i = 0; i < clients.size(); ++i) sites_->links().add(clients[i], workload_->site_of_client(i));
   const std::vector<std::string> updaters = update_load_->client_names();
   for (size_t i = 0; i < nodes_.size(); ++i) sites_->links().add(updaters[1 + i], nodes_[i]->site());
+  if (indexes_ == nullptr) return;
+  const std::vector<std::string> scanners = indexes_->client_names();
+  for (size_t i = 0; i < nodes_.size(); ++i) sites_->links().add(scanners[i], nodes_[i]->site());
 }
 
 std::set<std::string> SimulatedRing::gone() const {
@@ -407,6 +416,20 @@ void SimulatedRing::add_registers() {
   if (settings_.backups) registers_->add_backups();
 }
 
+void SimulatedRing::add_indexes() {
+  indexes_ = std::make_unique<IndexRun>(
+      RegisterRun::Cluster{world_, network_, history_, ring_history_, nodes_},
+      IndexRun::Settings{.may_write = [this] { return workload_->is_at_work(); },
+                         .calls_per_second = settings_.operations_per_second,
+                         .seed = hash_bytes(settings_.seed, "indexes"),
+                         .credentials = credentials(),
+                         .updates = settings_.updates,
+                         .ordered = settings_.ordered,
+                         .sites = settings_.sites,
+                         .atomic = settings_.atomic,
+                         .lapses = registers_ == nullptr ? nullptr : &registers_->lapses()});
+}
+
 void SimulatedRing::watch_frames() {
   network_.set_interceptor(
       [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>&) {
@@ -460,6 +483,7 @@ void SimulatedRing::found() {
   workload_->start();
   // Among faults, a short run could end before its first atomic write.
   while (settings_.atomic && registers_->awaits_feature() && now() < give_up_at && !violation_) pass(kStep);
+  while (indexes_ != nullptr && !indexes_->is_set_up() && now() < give_up_at && !violation_) pass(kStep);
   if (tls_operator_ != nullptr) tls_operator_->change_within(settings_.duration / 2);
   if (!in_peace) return;
   if (random_.one_in(2) && settings_.faults.kill > Duration::zero() && !settings_.ageing) age();
@@ -528,6 +552,7 @@ void SimulatedRing::look_at_nodes() {
     }
   }
   note(watch_.violation());
+  if (indexes_ != nullptr) note(indexes_->violation());
 }
 
 // Whose place another has taken is never asked again for what it has: its disk is lost.

@@ -19,6 +19,7 @@
 #include "tools/simulation/history/hint_ledger.h"
 #include "tools/simulation/history/ring_history.h"
 #include "tools/simulation/history/stamp_ledger.h"
+#include "tools/simulation/indexes/index_run.h"
 #include "tools/simulation/machines/simulated_node.h"
 #include "tools/simulation/nemesis/nemesis.h"
 #include "tools/simulation/nemesis/tls_operator.h"
@@ -86,6 +87,7 @@ class SimulatedRing {
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
   WatchLoad* watch_load() const { return watch_load_.get(); }     // the same
   RegisterRun* registers() const { return registers_.get(); }     // the same
+  IndexRun* indexes() const { return indexes_.get(); }            // the same
   SiteRun* sites() const { return sites_.get(); }                 // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
@@ -106,6 +108,7 @@ class SimulatedRing {
   void add_update_load();
   void add_watch_load();
   void add_registers();
+  void add_indexes();
   void watch_frames();
   std::vector<Address> client_addresses() const;
   void spread_out(const std::vector<std::string>& clients);
@@ -166,6 +169,7 @@ class SimulatedRing {
   std::unique_ptr<UpdateLoad> update_load_;
   std::unique_ptr<WatchLoad> watch_load_;
   std::unique_ptr<RegisterRun> registers_;
+  std::unique_ptr<IndexRun> indexes_;
   std::unique_ptr<Nemesis> nemesis_;
   std::unique_ptr<SiteRun> sites_;
   std::unique_ptr<Twin> twin_;

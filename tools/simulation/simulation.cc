@@ -53,6 +53,18 @@ void end_backups(SimulatedRing& ring, Mode mode) {
   ring.note(backups.outlast_pins(pass));
 }
 
+void end_indexes(SimulatedRing& ring) {
+  const auto pass = [&ring](Duration duration) {
+    ring.pass(duration);
+    return !ring.violation();
+  };
+  if (ring.gone().empty()) ring.indexes()->demand_scans(pass);
+  for (const auto& node : ring.nodes()) {
+    if (!ring.violation() && ring.is_there(*node)) ring.indexes()->demand_entries(*node, pass);
+  }
+  ring.note(ring.indexes()->violation());
+}
+
 }  // namespace
 
 SimulationResult simulate(const SimulationSettings& settings) {
@@ -78,6 +90,7 @@ SimulationResult simulate(const SimulationSettings& settings) {
     Peace(ring).demand();
   }
   if (ageing) ageing->demand_short_floors();
+  if (!ring.violation() && settings.indexes && settings.mode == Mode::kSafety) end_indexes(ring);
   if (!ring.violation() && settings.backups) end_backups(ring, settings.mode);
   if (!ring.violation() && ring.update_load() != nullptr)
     ring.note(ring.update_load()->verdict(*ring.facts().stamps));

@@ -45,6 +45,7 @@ struct SimulationSettings {
   bool sites =
       false;  // The layout then decides the number of nodes (sites/site_layout.h). Clients also update.
   std::string layout = {};  // the copies in each site; if it is empty, the seed chooses
+  bool indexes = false;     // Clients also scan indexes (indexes/index_run.h).
 };
 
 struct SimulationResult {

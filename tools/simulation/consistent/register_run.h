@@ -48,6 +48,7 @@ class RegisterRun {
 
   const RegisterLoad& load() const { return load_; }
   const ClockReadings& clocks() const { return clocks_; }
+  const Lapses& lapses() const { return lapses_; }
 
   // Call it after each tick of the nodes.
   void look();

@@ -13,11 +13,13 @@ inline constexpr std::string_view kOrderedBucket = "ordered";
 inline constexpr std::string_view kOrderedColdBucket = "ordered-cold";              // cold_keys.h
 inline constexpr std::string_view kOrderedConsistentBucket = "ordered-consistent";  // register_load.h
 inline constexpr std::string_view kOutboxBucket = "outbox";                         // atomic_shop.h
+inline constexpr std::string_view kOrderedRowBucket = "rows-ordered";               // index_run.h
 inline constexpr char kGroupSeparator = '/';
 
 inline Separator separator_in_run(std::string_view bucket) {
   const bool is_ordered = bucket == kOrderedBucket || bucket == kOrderedColdBucket ||
-                          bucket == kOrderedConsistentBucket || bucket == kOutboxBucket;
+                          bucket == kOrderedConsistentBucket || bucket == kOutboxBucket ||
+                          bucket == kOrderedRowBucket;
   return is_ordered ? Separator(kGroupSeparator) : Separator();
 }
 

@@ -350,7 +350,11 @@ Result<OpenedEngine> SimulatedNode::open_engine(OpenMode mode, SimulatedExecutor
   if (!opened.ok()) return opened;
   if (!opened->lost.empty()) world_.sightings.saw(sighting::kDamageSetAside);
   for (const OpenedEngine::LostRange& range : opened->lost) {
-    if (range.family != Family::kHints) settings_.on_floors_lost();
+    if (range.family == Family::kIndexes) {
+      world_.sightings.saw(sighting::kIndexFileSetAside);
+    } else if (range.family != Family::kHints) {
+      settings_.on_floors_lost();
+    }
   }
   if (!opened->log_damage.empty()) world_.sightings.saw(sighting::kTornLog);
   SimulatedEngine::Machine machine{

@@ -29,6 +29,7 @@ class Nemesis {
     std::function<bool()> requests_under_way;
     std::function<bool()> needs_all_members;                  // A feature is still to be recorded.
     std::function<void(const SimulatedNode&)> on_other_disk;  // that node's isn't the one it had
+    bool damages_indexes = false;
   };
 
   // All are borrowed. Power cuts and lost disks are written into the history: they excuse losses.

@@ -168,6 +168,8 @@ void Nemesis::damage_log(SimulatedNode& node) {
 void Nemesis::damage(void (SimulatedNode::*how)(Family)) {
   if (damaged_ == nullptr) damaged_ = setting_.nodes[world_.random.below(setting_.nodes.size())];
   if (setting_.nodes.size() == 1 || is_gone(*damaged_)) return;
+  // The node derives its entries again, so their loss excuses nothing.
+  if (setting_.damages_indexes && world_.random.one_in(2)) return (damaged_->*how)(Family::kIndexes);
   (damaged_->*how)(kDamagedFamilies[world_.random.below(std::size(kDamagedFamilies))]);
   history_.lose_disk(damaged_->name());
 }

@@ -90,6 +90,15 @@ inline constexpr std::string_view kShopJudged = "backups: a state of a shop was 
 inline constexpr std::string_view kShopExcused = "backups: a state of a shop was excused by a lapse";
 inline constexpr std::string_view kNoteJudged = "backups: an acknowledged note was judged";
 inline constexpr std::string_view kNoteExcused = "backups: an acknowledged note was excused";
+inline constexpr std::string_view kIndexCreated = "indexes: an index was created under writes";
+inline constexpr std::string_view kIndexDropped = "indexes: an index was dropped";
+inline constexpr std::string_view kIndexPageJudged = "indexes: a page was judged";
+inline constexpr std::string_view kIndexKeyOwed = "indexes: a page had to list a key";
+inline constexpr std::string_view kIndexPageFailed = "indexes: a page failed";
+inline constexpr std::string_view kIndexBuildMet = "indexes: a page was refused because of a build";
+inline constexpr std::string_view kIndexEntriesCompared =
+    "indexes: the entries on a disk equalled its records";
+inline constexpr std::string_view kIndexFileSetAside = "indexes: a damaged file of entries was set aside";
 inline constexpr std::string_view kSiteCutOff = "sites: a site was cut off";
 inline constexpr std::string_view kLocalWhileCutOff = "sites: a site that was cut off served a local request";
 inline constexpr std::string_view kLocalAcknowledged =
