@@ -418,6 +418,10 @@ TEST(Flags, EveryVerbHasHelpWithAnExample) {
                                                                 {"bucket", "create"},
                                                                 {"bucket", "set"},
                                                                 {"bucket", "list"},
+                                                                {"index"},
+                                                                {"index", "create"},
+                                                                {"index", "drop"},
+                                                                {"index", "list"},
                                                                 {"secret"},
                                                                 {"secret", "create"}}) {
     auto words = verb;

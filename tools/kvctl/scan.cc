@@ -47,6 +47,7 @@ class ScanPager {
     options_.from = verb.from;
     options_.until = verb.until;
     options_.reverse = verb.reverse;
+    options_.index = verb.index;
   }
 
   // A limit of 0 asks for as many keys as fit.

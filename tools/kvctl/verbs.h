@@ -72,6 +72,11 @@ int run(Session& session, const ChangeBucketVerb& verb);
 int run(Session& session, const DropBucketVerb& verb);
 int run(Session& session, const ListBucketsVerb& verb);
 
+// index.cc
+int run(Session& session, const CreateIndexVerb& verb);
+int run(Session& session, const DropIndexVerb& verb);
+int run(Session& session, const ListIndexesVerb& verb);
+
 // wait.cc
 int run(Session& session, const WaitVerb& verb);
 

@@ -4,6 +4,7 @@
 
 #include "ringkv/text.h"
 #include "tools/common/units.h"
+#include "tools/kvctl/text/index_text.h"
 
 namespace ringkv::tools {
 namespace {
@@ -32,8 +33,13 @@ std::vector<std::string> dump_omissions(const std::vector<BucketInfo>& buckets, 
   for (const BucketInfo& bucket : buckets) {
     if (bucket.name != dumped) {
       others += (others.empty() ? "" : ", ") + bucket_label(bucket.name);
-    } else if (const std::string flags = bucket_flags(bucket); !flags.empty()) {
+      continue;
+    }
+    if (const std::string flags = bucket_flags(bucket); !flags.empty())
       warnings.push_back("this dump leaves out the settings of " + bucket_label(dumped) + ":" + flags);
+    for (const auto& [name, fields] : bucket.indexes) {
+      warnings.push_back("this dump leaves out " + index_label(dumped, name) + ":");
+      for (const std::string& field : fields) warnings.back() += " --field " + display_key(field);
     }
   }
   if (!others.empty())

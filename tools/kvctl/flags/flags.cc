@@ -13,7 +13,7 @@ namespace {
 Guidance kvctl_guidance() {
   return {.groups = {{"Read and write keys",
                       {"put", "get", "del", "incr", "atomic", "exists", "scan", "watch", "lock"}},
-                     {"Manage buckets, export and import", {"bucket", "dump", "load"}},
+                     {"Manage buckets, export and import", {"bucket", "index", "dump", "load"}},
                      {"Back up and restore", {"backup", "restore"}},
                      {"Check the cluster", {"status", "health", "ring", "stats", "hot", "slow", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
@@ -59,6 +59,11 @@ Guidance kvctl_guidance() {
                        {"plan decommission", "leave"},
                        {"plan apply", "commit"},
                        {"bucket ls", "list"},
+                       {"indexes", "index list"},
+                       {"index ls", "list"},
+                       {"index add", "create"},
+                       {"index rm", "drop"},
+                       {"index delete", "drop"},
                        {"site ls", "list"},
                        {"site mv", "rename"},
                        {"sites", "site list"},
@@ -69,8 +74,8 @@ Guidance kvctl_guidance() {
                        {"token ls", "list"},
                        {"token rm", "revoke"},
                        {"token delete", "revoke"}},
-          .destructive = {"del", "purge", "bucket drop", "plan leave", "ring force", "token revoke",
-                          "join-token revoke", "backup prune"}};
+          .destructive = {"del", "purge", "bucket drop", "index drop", "plan leave", "ring force",
+                          "token revoke", "join-token revoke", "backup prune"}};
 }
 
 // Only these verbs connect as a client of one site. The others must work while that site is unreachable.
@@ -117,7 +122,7 @@ CommandLine::CommandLine() {
   add_login_flags(app_, login_);
   add_duration(app_, "--timeout", timeout_,
                "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, scrub, "
-               "purge, compact and bucket drop)");
+               "purge, compact and bucket drop, and for the build in index create)");
   app_.add_option("--bucket", target_.bucket, "Bucket to use (default: the default bucket)")
       ->type_name("NAME");
   add_site(
@@ -148,6 +153,7 @@ CommandLine::CommandLine() {
   add_restore();
   add_inspection();
   add_buckets();
+  add_indexes();
   add_wait();
   add_convergence();
   add_plan();

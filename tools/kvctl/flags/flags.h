@@ -98,6 +98,7 @@ struct ScanVerb {
   std::string until;
   bool reverse = false;
   bool follow = false;
+  IndexQuery index;
 };
 
 struct WatchVerb {
@@ -230,6 +231,23 @@ struct DropBucketVerb {
 };
 
 struct ListBucketsVerb {};
+
+struct CreateIndexVerb {
+  std::string bucket;
+  std::string name;
+  std::vector<std::string> fields;
+  bool no_wait = false;
+  std::chrono::milliseconds timeout{0};  // for the members to build it
+};
+
+struct DropIndexVerb {
+  std::string bucket;
+  std::string name;
+};
+
+struct ListIndexesVerb {
+  std::optional<std::string> bucket;  // nothing: all
+};
 
 // Until it has become true; as long as Target::patience.
 struct WaitVerb {
@@ -369,18 +387,17 @@ struct CreateSecretVerb {
   Step step = Step::kCreate;
 };
 
-using Verb =
-    std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
-                 LoadRedisVerb, DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb,
-                 ChangeBucketVerb, ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb,
-                 HealTrafficVerb, SkewClockVerb, DiskFullVerb, HintsVerb, LagVerb, TransfersVerb,
-                 ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb,
-                 CancelPlanVerb, ForceRingVerb, DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb,
-                 CreateTokenVerb, ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb,
-                 ListJoinTokensVerb, RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb,
-                 RequireTlsVerb, RotateCaVerb, IncrementVerb, CreateBackupVerb, ListBackupsVerb,
-                 VerifyBackupVerb, PruneBackupsVerb, CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb,
-                 LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb, CreateSecretVerb, AtomicVerb>;
+using Verb = std::variant<
+    StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb, LoadRedisVerb,
+    DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
+    ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
+    DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb,
+    ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb, DeletePrefixVerb, DeleteListVerb,
+    DropBucketVerb, CompactVerb, CreateTokenVerb, ListTokensVerb, RevokeTokenVerb, WhoAmIVerb,
+    CreateJoinTokenVerb, ListJoinTokensVerb, RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb,
+    RequireTlsVerb, RotateCaVerb, IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb,
+    PruneBackupsVerb, CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb, LockVerb, WatchVerb, ListSitesVerb,
+    RenameSiteVerb, CreateSecretVerb, AtomicVerb, CreateIndexVerb, DropIndexVerb, ListIndexesVerb>;
 
 struct Invocation {
   Target target;

@@ -250,11 +250,12 @@ void CommandLine::add_scan() {
            "List keys\n"
            "Keys are printed one per line, in the order of their tokens (hashes), not alphabetically. In an "
            "ordered bucket (kvctl bucket create NAME --separator /), a prefix that contains the separator "
-           "reads only that group, in byte order. Only such a scan takes --from, --until, --reverse and "
-           "--follow.",
+           "reads only that group, in byte order. Only such a scan takes --follow. With --index, the keys "
+           "come in the order of that index. These two kinds of scan take --from, --until and --reverse.",
            "kvctl scan --prefix user: --limit 100\n"
            "kvctl --bucket mail scan --prefix ada/ --reverse --limit 20\n"
            "kvctl --bucket mail scan --prefix ada/ --from ada/2027-01 --until ada/2027-02\n"
+           "kvctl --bucket issues scan --index by-age --equal open --from 100 --reverse --limit 20\n"
            "kvctl --bucket chat scan --prefix lobby/ --from lobby/0042 --follow");
   scan.add_option("--prefix", scan_.prefix, "List only keys that begin with this prefix")->type_name("P");
   scan.add_option("--limit", scan_.limit,
@@ -269,9 +270,11 @@ void CommandLine::add_scan() {
                 "backslashes and bytes outside printable ASCII are printed as \\xHH, except that a terminal "
                 "shows visible UTF-8 characters as text");
   add_range_flags(scan);
+  add_index_flags(scan);
   add_scope_flag(scan);
   when_given(scan, [this, &scan]() -> Verb {
     (void)words(scan);
+    take_index_flags(scan);
     if (scan_.raw && target_.json) throw CLI::ValidationError("-0", "it can't be combined with --json");
     if (scan_.follow && scan_.reverse) {
       throw CLI::ValidationError("--follow",

@@ -57,6 +57,11 @@ class CommandLine {
   static void add_condition_flags(CLI::App& verb, WriteFlags& write);
   static void add_write_flags(CLI::App& verb, WriteFlags& write);
 
+  // flags_index.cc
+  void add_indexes();
+  void add_index_flags(CLI::App& scan);
+  void take_index_flags(const CLI::App& scan);
+
   // flags_lock.cc
   void add_lock();
   // If the verb is lock, this takes the words after "--" as they are. Returns how many words CLI11 may read.

@@ -313,12 +313,18 @@ std::string to_text(const std::vector<BucketInfo>& buckets) {
   const bool has_limit = std::any_of(buckets.begin(), buckets.end(),
                                      [](const BucketInfo& bucket) { return bucket.max_bytes != 0; });
   if (has_limit) rows.front().emplace_back("MAX-SIZE");
+  const bool has_index = std::any_of(buckets.begin(), buckets.end(),
+                                     [](const BucketInfo& bucket) { return !bucket.indexes.empty(); });
+  if (has_index) rows.front().emplace_back("INDEXES");
   for (const BucketInfo& bucket : buckets) {
     rows.push_back({bucket.name, bucket.conflict, quorum_or(bucket.r), quorum_or(bucket.w),
                     bucket.ttl_ms == 0 ? "none" : duration_text(std::chrono::milliseconds(bucket.ttl_ms)),
                     separator_cell(bucket.separator)});
     if (has_local) rows.back().emplace_back(bucket.scope == Scope::kLocal ? "local" : "global");
     if (has_limit) rows.back().push_back(bucket.max_bytes == 0 ? "none" : size_text(bucket.max_bytes));
+    std::vector<std::string> indexes;
+    for (const auto& index : bucket.indexes) indexes.push_back(index.first);
+    if (has_index) rows.back().push_back(listed(indexes));
   }
   return table(rows);
 }
@@ -377,6 +383,10 @@ std::string to_text(const ScrubOfAll& scrub) {
                      counted(scrub.sum.partitions, "partition") + " read, " +
                      counted(scrub.sum.wrong_leaves, "wrong digest") + ", " +
                      counted(scrub.sum.problems.size(), "problem") + not_asked(scrub.unknown);
+  if (scrub.sum.index_corrections != 0) {
+    text += "  " + counted(scrub.sum.index_corrections, "index correction") +
+            ", for entries that were missing or stray\n";
+  }
   if (scrub.sum.busy_leaves == 0) return text;
   return text + "  " + counted(scrub.sum.busy_leaves, "digest") +
          " not compared, because their keys were being written throughout the scrub; scrub again when there "
