@@ -1,13 +1,12 @@
 """Records vanish from one node's database without any checksum failing. The loss must not reach the other owners."""
 import contextlib
-import ctypes
-import ctypes.util
 import hashlib
 import shutil
 import signal
 import unittest
 
 from processes import DONE, FAILED, Cluster, dump, load, statistic, wait_converged, wait_until
+from stored_families import edited_family
 
 KEYS = 300
 LOST = 100
@@ -15,33 +14,10 @@ EXPECTED = {f"k{i}": {f"v{i}"} for i in range(KEYS)}
 
 
 def erase_records(database, keys):
-    """Deletes these keys of the default bucket from the `data` family, through RocksDB's C API."""
-    library = ctypes.CDLL(ctypes.util.find_library("rocksdb"))
-    error = ctypes.c_char_p()
-    size = ctypes.c_size_t()
-
-    def call(name, *arguments):
-        function = getattr(library, f"rocksdb_{name}")
-        function.restype = ctypes.c_void_p
-        result = function(*arguments)
-        assert error.value is None, error.value
-        return ctypes.c_void_p(result)
-
-    options, path = call("options_create"), bytes(database)
-    names = call("list_column_families", options, path, ctypes.byref(size), ctypes.byref(error))
-    names = ctypes.cast(names, ctypes.POINTER(ctypes.c_char_p))
-    families = (ctypes.c_void_p * size.value)()
-    db = call("open_column_families", options, path, len(families), names,
-              (ctypes.c_void_p * len(families))(*[options] * len(families)), families, ctypes.byref(error))
-    data = ctypes.c_void_p(families[names[:len(families)].index(b"data")])
-    for key in keys:
-        stored = hashlib.sha1(key.encode()).digest()[:8] + b"\0" + key.encode()
-        call("delete_cf", db, call("writeoptions_create"), data, stored, ctypes.c_size_t(len(stored)),
-             ctypes.byref(error))
-    call("flush_cf", db, call("flushoptions_create"), data, ctypes.byref(error))
-    for family in families:
-        call("column_family_handle_destroy", ctypes.c_void_p(family))
-    call("close", db)
+    """Deletes these keys of the default bucket from the `data` family."""
+    with edited_family(database, "data") as write:
+        for key in keys:
+            write("delete", hashlib.sha1(key.encode()).digest()[:8] + b"\0" + key.encode())
 
 
 def ask(node, *words):
