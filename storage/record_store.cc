@@ -43,11 +43,14 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
   const auto pinned = pinned_.find(place.identity);
   if (pinned != pinned_.end()) return std::optional<RecordHead>(pinned->second.record.head);
-  if (std::optional<RecordHead> head = cached_head(place)) return head;
-
+  // The commit thread reads the old record of a listed change, and all buckets would wait if it had to go to
+  // the disk. So our caches don't count here, and a worker reads the record first unless the engine has it.
+  const bool uses_caches = odds == nullptr || !lists_changes_at(place);
+  if (std::optional<RecordHead> head = uses_caches ? cached_head(place) : std::nullopt) return head;
   std::string bytes;
   Result<Lookup> found = Lookup::kFound;
-  if (const std::optional<std::string_view> record = records_.find(place.identity)) {
+  if (const std::optional<std::string_view> record =
+          uses_caches ? records_.find(place.identity) : std::nullopt) {
     bytes = *record;
   } else {
     found = look_up(place, bytes, odds);

@@ -10,6 +10,18 @@
 namespace ringkv {
 namespace {
 
+TEST(RecordStore, AListedChangeWaitsForAWorkerEvenIfItsHeadIsCached) {
+  StoreFixture fixture;
+  fixture.put("k", "v");
+  ASSERT_TRUE(fixture.commit().ok());
+  fixture.disk.set_blocking_share(1, 1);
+  EXPECT_TRUE(fixture.store->newest_head_at_hand(StoreFixture::place("k"))->has_value());
+
+  fixture.store->list_changes_of({""});
+
+  EXPECT_FALSE(fixture.store->newest_head_at_hand(StoreFixture::place("k"))->has_value());
+}
+
 // Every leaf computed anew from the data, as a scrub would.
 LeafTable leaves_of_data(StoreFixture& fixture) {
   LeafTable leaves(kTestPartitions);
