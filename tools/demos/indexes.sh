@@ -79,5 +79,5 @@ quietly bench small old jobs "$keys"
 if compare 3 new_head old_head; then at_most 1 us "the head of a queue after $keys jobs, against that of a new queue"; fi
 
 use indexed
-claim "a scrub corrects no entry" same 0 "$("$bin/kvctl" --json scrub n1 | figure index_corrections)"
+claim "a scrub corrects no entry" same 0 "$("$bin/kvctl" --json scrub | figure index_corrections)"
 claims_end
