@@ -6,13 +6,14 @@ import { CONFLICTS, LOCAL, ORDERED } from "./bucket_kinds.js";
 import { mayAdminister, mayRead } from "./caller.js";
 import { attributeAt, html, update } from "./dom.js";
 import { bytes, compareNames, count, escaped, exactBytes, exactDuration, ifKnown, listed, rate } from "./format.js";
+import { indexElements } from "./indexes.js";
 import { Poller } from "./poller.js";
 import { requestJson } from "./request.js";
 import { hasSites } from "./sites.js";
 import { cardTable, definitions, noAnswerNote, note, panel } from "./widgets.js";
 
-/** @import {Bucket, Status, Usage} from "./documents.js" */
-/** @typedef {{buckets: Bucket[], usage: Usage?, status: Status?}} Listing */
+/** @import {Bucket, Status, Transfers, Usage} from "./documents.js" */
+/** @typedef {{buckets: Bucket[], usage: Usage?, status: Status?, transfers: Transfers?}} Listing */
 
 const NAME_HEADINGS = ["Bucket", "Kind", "Settings"];
 const FIGURE_HEADINGS = ["Keys", "Bytes", "Reads/s", "Writes/s", "Errors/s"];
@@ -94,6 +95,7 @@ export class BucketsPage {
   #problem = html("p", { class: "problem", role: "alert" });
   #outcome = html("p", { id: "buckets-outcome", role: "status" });
   #list = html("div", { id: "buckets-list", class: "panel figures stack", hidden: "hidden" });
+  #indexes = html("div", { id: "indexes", class: "figures stack" });
   #kinds = html("dl", { id: "bucket-kinds", class: "facts" });
   /** @type {Listing?} */
   #listing = null;
@@ -103,7 +105,7 @@ export class BucketsPage {
     onAnswer: (listing) => this.#draw(listing),
     onFailure: (error) => {
       update(this.#problem, `${error.message}. The page keeps trying.`);
-      this.#list.classList.add("stale");
+      for (const part of [this.#list, this.#indexes]) part.classList.add("stale");
     },
   });
 
@@ -119,7 +121,7 @@ export class BucketsPage {
     root.append(
       html("header", "page-head", html("h1", {}, "Buckets"), mayAdminister() && create),
       html("div", "notices", this.#problem, this.#outcome),
-      html("div", "columns", this.#list, panel("Kinds of bucket", this.#kinds)),
+      html("div", "columns", this.#list, panel("Indexes", this.#indexes), panel("Kinds of bucket", this.#kinds)),
     );
   }
 
@@ -142,12 +144,14 @@ export class BucketsPage {
    * @param {AbortSignal} signal
    */
   async #fetch(signal) {
+    /** @type {Bucket[]} */
     const buckets = await requestJson("GET", "buckets", { signal });
-    const [usage, status] = await Promise.all([
+    const [usage, status, transfers] = await Promise.all([
       getOrNull("usage", signal),
       this.#listing?.status ?? getOrNull("status", signal),
+      buckets.some(({ indexes = {} }) => Object.keys(indexes).length > 0) ? getOrNull("transfers", signal) : null,
     ]);
-    return { buckets, usage, status };
+    return { buckets, usage, status, transfers };
   }
 
   /** @param {Listing} listing */
@@ -158,7 +162,8 @@ export class BucketsPage {
     const rows = buckets.sort((a, b) => compareNames(a.name, b.name)).map((bucket) => rowOf(bucket, usage));
     update(this.#problem);
     update(this.#list, cardTable("Buckets", headings, NAME_HEADINGS.length, rows), ...usageNotes(usage));
-    this.#list.classList.remove("stale");
+    update(this.#indexes, ...indexElements(buckets, listing.transfers));
+    for (const part of [this.#list, this.#indexes]) part.classList.remove("stale");
     this.#list.removeAttribute("hidden");
     const kinds = Object.entries({ ...CONFLICTS, ordered: ORDERED, ...(this.#hasSites && { local: LOCAL }) });
     update(this.#kinds, ...definitions(kinds));

@@ -1,9 +1,10 @@
-// The Data page. It connects the choice of a bucket and a prefix, the list of keys and the open key, and keeps all
-// three in the address.
+// The Data page. It connects the choice of a bucket and a prefix or an index, the list of keys and the open key, and
+// keeps all three in the address.
 
 import { mayMonitor, mayRead, mayWrite, namedBuckets } from "./caller.js";
 import { labelled, VERBATIM } from "./data_editor.js";
 import { GroupList } from "./data_groups.js";
+import { addToAddress, IndexControls, indexInAddress } from "./data_index.js";
 import { KeyPanel } from "./data_key.js";
 import { KeyList } from "./data_list.js";
 import { html, update } from "./dom.js";
@@ -11,11 +12,12 @@ import { escaped, unescaped } from "./format.js";
 import { requestJson } from "./request.js";
 
 /** @import {Range} from "./data_reads.js" */
-
-/** @typedef {{name: string, conflict?: string, separator_b64?: string}} Bucket */
+/** @import {Bucket} from "./documents.js" */
 
 // Only the role admin and a role for "*" allow a bucket of this name, because no bucket can have it.
 const ANY_BUCKET = "*";
+const INDEX_HINT =
+  'Give values for the leading fields, and bounds for the next one. "Until" is excluded. Write "" for the empty text.';
 
 export class DataPage {
   #select = /** @type {HTMLSelectElement} */ (html("select", { id: "data-bucket", class: "field" }));
@@ -25,6 +27,7 @@ export class DataPage {
   #findGroups = html("button", { id: "data-find-groups", type: "button", class: "button" }, "Groups");
   #hint = html("p", { id: "data-hint", class: "muted" });
   #list = new KeyList((key) => void this.#choose(key));
+  #index = new IndexControls((index) => void this.#go({ bucket: this.#name.value, prefix: "", index }));
   #groups = new GroupList((prefix) => void (this.#range && this.#go({ ...this.#range, prefix })));
   #panel = new KeyPanel({
     onMoved: (closed) => this.#onMoved(closed?.key),
@@ -46,6 +49,7 @@ export class DataPage {
       { id: "data-form", class: "data-row" },
       labelled("Bucket", this.#select),
       labelled("Bucket", this.#name),
+      ...this.#index.elements,
       labelled("Prefix", this.#prefix),
       html("button", { class: "button primary" }, "List"),
       this.#findGroups,
@@ -56,7 +60,8 @@ export class DataPage {
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       void this.#groups.reload();
-      void this.#go({ bucket: this.#name.value.trim(), prefix: unescaped(this.#prefix.value) });
+      const prefix = unescaped(this.#prefix.value);
+      void this.#go({ bucket: this.#name.value.trim(), prefix, index: this.#index.query });
     });
     this.#select.addEventListener("change", () => this.#go({ bucket: this.#select.value, prefix: "" }));
     this.#findGroups.addEventListener("click", () => {
@@ -77,7 +82,7 @@ export class DataPage {
     if (this.#range === null || parameters.size > 0) {
       const bucket = parameters.get("bucket") ?? (mayRead("") ? "" : (namedBuckets()[0] ?? ""));
       const [prefix, key] = ["prefix", "key"].map((name) => unescaped(parameters.get(name) ?? ""));
-      void this.#go({ bucket, prefix }, key);
+      void this.#go({ bucket, prefix, index: indexInAddress(parameters) }, key);
     } else this.#writeAddress();
     this.#pauseIfHidden();
     if (mayMonitor()) void this.#loadBuckets();
@@ -105,12 +110,13 @@ export class DataPage {
     const { place } = this.#panel;
     const stays = place?.bucket === range.bucket && (key ?? place.key) === place.key;
     if (place === null || stays || (await this.#panel.mayLeave())) {
-      this.#range = range;
-      this.#list.show(range);
+      this.#range = range.index ? { ...range, prefix: "" } : range;
+      this.#list.show(this.#range);
       if (!stays) this.#panel.open(key ? { bucket: range.bucket, key } : null);
     }
     this.#name.value = this.#range?.bucket ?? "";
     this.#prefix.value = escaped(this.#range?.prefix ?? "");
+    this.#index.fill(this.#range?.index);
     this.#showBucket();
     this.#writeAddress();
   }
@@ -133,6 +139,7 @@ export class DataPage {
     if (!this.#isShown || this.#range === null) return;
     const parameters = new URLSearchParams({ bucket: this.#range.bucket });
     if (this.#range.prefix) parameters.set("prefix", escaped(this.#range.prefix));
+    if (this.#range.index) addToAddress(this.#range.index, parameters);
     if (this.#panel.place?.key) parameters.set("key", escaped(this.#panel.place.key));
     history.replaceState(null, "", `#/data?${parameters}`);
   }
@@ -140,7 +147,7 @@ export class DataPage {
   // A token that may read every bucket, but may not list them, gets a field for the name in place of the choice.
   #showBucket() {
     if (this.#range === null) return;
-    const { bucket, prefix } = this.#range;
+    const { bucket, prefix, index } = this.#range;
     const isTyped = this.#buckets === null && mayRead(ANY_BUCKET);
     this.#name.parentElement?.toggleAttribute("hidden", !isTyped);
     this.#select.parentElement?.toggleAttribute("hidden", isTyped);
@@ -155,11 +162,15 @@ export class DataPage {
     const isGroup = separator !== "" && prefix.includes(separator);
     this.#list.offerFollowing(settings ? isGroup : bucket !== "" && prefix !== "");
     this.#findGroups.toggleAttribute("hidden", mayMonitor());
-    this.#groups.show((separator || bucket === this.#groupsAskedFor) && mayRead(bucket) ? bucket : null, prefix);
+    const hasGroups = (separator || bucket === this.#groupsAskedFor) && mayRead(bucket);
+    this.#groups.show(hasGroups && !index ? bucket : null, prefix);
+    this.#index.offer(settings?.indexes ?? {});
+    this.#list.previewFields(this.#index.fields);
+    this.#prefix.parentElement?.toggleAttribute("hidden", index !== undefined);
     this.#panel.isLww = settings?.conflict === "lww";
     const order = separator
       ? `A prefix that contains ${escaped(separator)} lists one group in order, and can be followed live.`
       : `Keys come in the order of their hashes${settings ? "" : ", unless the prefix names a group"}.`;
-    update(this.#hint, `${order} Write any byte of a key as \\xNN.`);
+    update(this.#hint, index ? INDEX_HINT : `${order} Write any byte of a key as \\xNN.`);
   }
 }

@@ -5,7 +5,7 @@ import { LiveGroup } from "./data_live.js";
 import { listKeys, repeat } from "./data_reads.js";
 import { actionButton } from "./data_value.js";
 import { attributeAt, html, update } from "./dom.js";
-import { counted } from "./format.js";
+import { counted, readable } from "./format.js";
 
 /** @import {Range} from "./data_reads.js" */
 
@@ -34,6 +34,8 @@ export class KeyList {
   #range = null;
   /** @type {string[]} the cursors of the pages after the first, up to the one that is shown */
   #cursors = [];
+  /** @type {string[]} */
+  #fields = [];
   /** @type {string?} */
   #after = null;
   /** @type {LiveGroup?} It is null unless the group is followed. */
@@ -68,6 +70,13 @@ export class KeyList {
     this.#cursors = [];
     this.#live = null;
     this.#showKeys([]);
+    this.reload();
+  }
+
+  /** @param {string[]} fields of the index. They take the place of each value's preview. */
+  previewFields(fields) {
+    if (String(fields) === String(this.#fields)) return;
+    this.#fields = fields;
     this.reload();
   }
 
@@ -108,7 +117,7 @@ export class KeyList {
   /** @type {(range: Range, signal: AbortSignal) => Promise<void>} */
   async #loadPage(range, signal) {
     try {
-      const page = { limit: PAGE_KEYS, after: this.#cursors.at(-1) };
+      const page = { limit: PAGE_KEYS, after: this.#cursors.at(-1), fields: this.#fields };
       const { keys, previews, after } = await listKeys(range, page, signal);
       this.#after = after;
       this.#showKeys(keys, previews);
@@ -146,7 +155,7 @@ export class KeyList {
   /** @param {string} message */
   #showProblem(message) {
     update(this.#status);
-    update(this.#problem, `The keys can't be listed: ${message}`);
+    update(this.#problem, `The keys can't be listed: ${readable(message)}`);
   }
 
   // A disabled button would lose the focus.

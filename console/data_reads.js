@@ -1,5 +1,6 @@
 // The Data page's gets, scans and waits. Keys and values are strings with one character for each byte.
 
+import { decoded, parsed } from "./data_bytes.js";
 import { escaped } from "./format.js";
 import { request, RequestError, requestJson } from "./request.js";
 
@@ -25,6 +26,7 @@ const WAIT_S = 15;
 // A scan's page can be short or empty, so one list takes several. This many are asked for before the user decides.
 const SCANS_PER_LIST_MAX = 20;
 const PREVIEW_BYTES = 80;
+const INDEX_PREVIEW_BYTES = 4096;
 const FOLLOW_PAUSE_MS = 500;
 const RETRY_PAUSE_MS = 2000;
 
@@ -80,10 +82,21 @@ export async function watchKey(place, after, signal) {
   return answer.changed || after === null ? answer.after : after;
 }
 
-/** @typedef {{bucket: string, prefix: string}} Range */
+/** @typedef {{name: string, equal: string[], from: string, until: string, reverse: boolean}} IndexQuery as typed */
+/** @typedef {{bucket: string, prefix: string, index?: IndexQuery}} Range */
 
 /** @param {Range} range */
 const rangeQuery = ({ bucket, prefix }) => ({ bucket: bucket || null, prefix_b64: prefix ? urlBase64(prefix) : null });
+
+/**
+ * An empty control means any value, so two quotes stand for the empty text.
+ * @param {IndexQuery} query
+ */
+function indexQuery({ name, equal, from, until, reverse }) {
+  const values = JSON.stringify(equal.map((value) => (value === '""' ? "" : value)));
+  const bounds = { from: from || null, until: until || null };
+  return { index: name, equal: values, ...bounds, reverse, value_bytes: INDEX_PREVIEW_BYTES };
+}
 
 /** @typedef {{key_b64: string, type?: string, values?: string[], truncated?: boolean}} ScanEntry */
 
@@ -95,20 +108,40 @@ export function previewOf({ type = "string", values = [], truncated }) {
 }
 
 /**
+ * Shows the indexed fields of a row. Returns null unless the row has one complete JSON value.
+ * @param {ScanEntry} entry
+ * @param {string[]} fields
+ */
+function previewOfFields({ values = [] }, fields) {
+  // A number is shown as it is spelled, because a long one would be rounded.
+  /** @type {(name: string, value: unknown, context?: {source?: string}) => unknown} */
+  const spelling = (_, value, context) => (typeof value === "number" ? (context?.source ?? value) : value);
+  if (values.length !== 1 || fields.length === 0) return null;
+  try {
+    const object = JSON.parse(decoded(atob(values[0])) ?? "", spelling);
+    return escaped(parsed(fields.map((field) => `${field}: ${object[field]}`).join(" · "), "text"));
+  } catch {
+    return null;
+  }
+}
+
+/**
  * Lists keys, each with a line of text that previews its value. The list is complete if the returned `after` is null.
  * @param {Range} range
- * @param {{limit: number, after?: string?, reverse?: boolean}} page
+ * @param {{limit: number, after?: string?, reverse?: boolean, fields?: string[]}} page `fields` are those of the index.
  * @param {AbortSignal} signal
  */
-export async function listKeys(range, { limit, after = null, reverse }, signal) {
+export async function listKeys(range, { limit, after = null, reverse, fields = [] }, signal) {
   /** @type {Map<string, string>} */
   const previews = new Map();
-  const always = { ...rangeQuery(range), reverse, values: true, value_bytes: PREVIEW_BYTES };
+  const ofIndex = range.index && indexQuery(range.index);
+  const always = { ...rangeQuery(range), reverse, values: true, value_bytes: PREVIEW_BYTES, ...ofIndex };
   for (let scans = 0; scans < SCANS_PER_LIST_MAX && previews.size < limit; scans++) {
     const query = { ...always, limit: limit - previews.size, after };
     /** @type {{entries: ScanEntry[], after: string?}} */
     const page = await requestJson("GET", "keys", { query, timeoutMs: TIMEOUT_MS, signal });
-    for (const entry of page.entries) previews.set(atob(entry.key_b64), previewOf(entry));
+    for (const entry of page.entries)
+      previews.set(atob(entry.key_b64), previewOfFields(entry, fields) ?? previewOf(entry));
     after = page.after;
     if (after === null) break;
   }

@@ -1,5 +1,6 @@
 // The types of the node's JSON documents, as far as the console reads them. /openapi.json has the full schemas.
 // Fields that are optional here are left out by nodes of an older release.
+// Only tsc reads this file. The node does not serve it, so it must contain no code.
 
 /**
  * @typedef {object} Member
@@ -101,6 +102,17 @@
  */
 
 /**
+ * @typedef {object} IndexProgress
+ * @property {string} bucket
+ * @property {string} index
+ * @property {boolean} ready
+ * @property {number} share_done of the build, from 0 to 1
+ * @property {number} keys
+ * @property {number} skipped
+ * @property {string?} skipped_example
+ */
+
+/**
  * @typedef {object} Receiver
  * @property {string} name
  * @property {number} taken_in bytes in the last second
@@ -108,6 +120,7 @@
  * @property {number} to_take_over
  * @property {number} taken_over
  * @property {Transfer[]} transfers
+ * @property {IndexProgress[]} [indexes]
  */
 
 /** @typedef {{members: Receiver[], unreachable: string[]}} Transfers */
@@ -194,6 +207,7 @@
  * @property {number} ttl_ms 0 means that values don't expire
  * @property {number} max_bytes 0 means no limit
  * @property {string} [separator_b64] Only an ordered bucket has it.
+ * @property {Record<string, string[]>} [indexes] the fields of each, such as "status" or "created:number"
  */
 
 /**

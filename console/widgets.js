@@ -61,10 +61,10 @@ export const noAnswerNote = (names) => names.length > 0 && note(`No answer from 
  * A table of the first few rows, whose leading columns are names and whose others are figures.
  * @param {string[]} headings
  * @param {number} nameColumns
- * @param {string[][]} rows
+ * @param {Child[][]} rows
  */
 export function shortTable(headings, nameColumns, rows) {
-  /** @type {(tag: string, cells: string[]) => Element} */
+  /** @type {(tag: string, cells: Child[]) => Element} */
   const row = (tag, cells) =>
     html("tr", {}, ...cells.map((cell, i) => html(tag, i < nameColumns ? "" : "number", cell)));
   const hidden = rows.length - ROWS_SHOWN_MAX;

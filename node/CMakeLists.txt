@@ -5,6 +5,7 @@ ringkv_room(node ARROWS client wire runtime gossip replication storage base
 target_link_libraries(ringkv_node PRIVATE nlohmann_json::nlohmann_json)
 ringkv_embed(ringkv_node embedded_openapi_file doors/http/openapi.json)
 file(GLOB console_files CONFIGURE_DEPENDS ../console/*.html ../console/*.css ../console/*.js ../console/*.svg)
+list(FILTER console_files EXCLUDE REGEX "/documents\\.js$")  # It has only types, which no browser loads.
 ringkv_embed(ringkv_node embedded_console_file ${console_files})
 
 # The two implementations of lua_script.h are objects of their own. The libraries contain one of them, and a test links

@@ -15,7 +15,8 @@ from shown_text import SHOWN
 from support import request
 
 MARKUP = "<img src=x onerror=alert(1)>"
-SERVED_FILES = [path for path in (ROOT / "console").iterdir() if path.suffix in (".html", ".css", ".js", ".svg")]
+SERVED_FILES = [path for path in (ROOT / "console").iterdir()
+                if path.suffix in (".html", ".css", ".js", ".svg") and path.name != "documents.js"]
 screenshot_folder = None
 browser = Browser()
 
@@ -274,7 +275,7 @@ class OneNode(unittest.TestCase):
             self.assertEqual(answer.headers["Content-Security-Policy"], "default-src 'self'; frame-ancestors 'none'")
             self.assertEqual(answer.headers["X-Content-Type-Options"], "nosniff")
         self.assertLess(sum(path.stat().st_size for path in SERVED_FILES), 250_000)
-        for name in ("", "index.html", "absent.js", "tsconfig.json", "../README.md"):
+        for name in ("", "index.html", "absent.js", "documents.js", "tsconfig.json", "../README.md"):
             answer = request(self.node, "GET", f"/console/{name}")
             self.assertEqual((answer.status, answer.json["error"]["code"]), (404, "NO_SUCH_ROUTE"), name)
 
