@@ -17,6 +17,7 @@ its client "saw". With "context", it sends that in place of the revision. A put 
 values_checker.py judges both types too, and locks_checker.py describes and judges the type "lock".
 Of the type "service", only the outcome is judged, by service_checker.py.
 The calls of the type "mirrored" only change and read the group of mirrors.py.
+indexes_checker.py describes and judges the type "indexed".
 transfers_checker.py describes and judges the types "transfer" and "backup".
 """
 import dataclasses

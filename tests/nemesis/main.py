@@ -62,7 +62,7 @@ def parse_arguments() -> argparse.Namespace:
         description="Runs real nodes on loopback under faults, with clients on the native, HTTP and Redis ports. It "
         "then checks that no acknowledged write is lost, no deleted value is back, no refused write is visible, "
         "every counter is within its bounds, ranges are ordered and complete, watches never go back, "
-        "mirrors end equal to their group, the keys of a "
+        "mirrors end equal to their group, indexes agree with their buckets, the keys of a "
         "consistent bucket are linearizable, locks exclude each other, and transfers between accounts are atomic. "
         "The exit code is 0 if all of that holds, 1 if not, 2 for a wrong use, and "
         "3 if it could not run.", epilog="Example: tools/nemesis --minutes 1 --plot timeline.svg")
@@ -77,7 +77,8 @@ def parse_arguments() -> argparse.Namespace:
                         f"{GRACE_S} s. Give all, or some of {', '.join(SICKNESSES)}. Each comes at least once")
     parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
                         metavar="LIST", help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all; "
-                        "with --old-node, all but transfers and mirrors, which need 0.4.0)")
+                        "with --old-node, all but transfers and mirrors, which need 0.4.0). indexes never runs with "
+                        "--old-node")
     parser.add_argument("--slowdown", type=lambda text: number_up_to(SLOWDOWN_MAX, text), default=1, metavar="F",
                         help=f"Multiplies the clients' pauses, up to {SLOWDOWN_MAX} (default: 1)")
     parser.add_argument("--conflict", choices=("consistent", "lww"), default="consistent",
@@ -104,6 +105,10 @@ def parse_arguments() -> argparse.Namespace:
     if not arguments.workloads:
         arguments.workloads = [name for name in WORKLOADS
                                if name not in ("transfers", "mirrors") or not arguments.old_node]
+    if arguments.old_node:
+        arguments.workloads = [name for name in arguments.workloads if name != "indexes"]
+        if not arguments.workloads:
+            parser.error("indexes need the present release on every node; leave out --old-node")
     if arguments.conflict == "lww" and "locks" in arguments.workloads:
         parser.error("locks need a consistent bucket; give --workloads registers")
     try:

@@ -9,6 +9,7 @@ import unittest
 from xml.etree import ElementTree
 
 from history import Call, Violation, calls_of
+from indexes_checker import check_index_end, check_index_scrub, check_indexes
 from locks_checker import check_locks
 from processes import BIN, LONG, ONCE, ROOT
 from ranges_checker import check_ranges
@@ -41,6 +42,7 @@ class Runs(unittest.TestCase):
         self.assertRegex(run.stdout, r"checked: \d+ registers with .*\nchecked: \d+ acquisitions of locks")
         self.assertRegex(run.stdout, r"checked: \d+ transfers and \d+ atomic reads.*; [1-9]\d* of \d+ backups had")
         self.assertRegex(run.stdout, r"checked: 4 mirrors after \d+ puts and [1-9]\d* deletes")
+        self.assertRegex(run.stdout, r"checked: \d+ index scans with keys, [1-9]\d* rows at the end.* scrub of [5-8] ")
 
     @unittest.skipUnless(LONG, "for --long")
     def test_two_sites_keep_their_promises_and_serve_while_they_are_cut_apart(self):
@@ -67,6 +69,13 @@ class Runs(unittest.TestCase):
         self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"(?m)^I[123]: .*plain:")
 
+    @unittest.skipIf(ONCE, "for --all")
+    def test_nodes_whose_index_scans_skip_keys_are_caught(self):
+        run = self.nemesis("--minutes", "0.15", "--faults", "none", "--no-tls", "--seed", "1", "--workloads", "indexes",
+                           "--plant", "cursor-without-key", "--slowdown", "0.2")
+        self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
+        self.assertRegex(run.stdout, r"(?m)^index (missing|end): ")
+
     def test_a_wrong_use_is_named(self):
         for words, cause in ((("--faults", "kil"), "no fault 'kil'"), (("--minutes", "nan"), "'nan' is not a number"),
                              (("--plot", self.folder / "missing/a.svg"), "cannot write"),
@@ -75,6 +84,7 @@ class Runs(unittest.TestCase):
                              (("--sick", "kill"), "no sickness 'kill'"),
                              (("--sick", "all", "--faults", "kill"), "not allowed with"),
                              (("--sites", "2", "--nodes", "5"), "at least 6 nodes"),
+                             (("--workloads", "indexes", "--old-node", "kvnode"), "indexes need the present release"),
                              (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
             self.assertEqual(run.returncode, 2)
@@ -255,6 +265,91 @@ class RangesChecker(PythonChecker):
             [stored("a", "unknown"), scan("a"), scan(""), HEALED, scan("a")],
             [stored("a"), erased("a", "unknown"), scan(""), scan("a")],
             [stored("a", primary=False), scan(""), scan("a"), erased("a", primary=False), scan("a")]])
+
+
+def ranked(rank, state="open", batch=0, number=0):
+    return json.dumps({"batch": batch, "state": state, "rank": rank, "id": number})
+
+
+def indexed(key, value, *saw, outcome="ok", primary=True, bucket="b"):
+    """A put of the value, or a delete if that is None."""
+    write = {"verb": "put", "value": value} if value else {"verb": "delete"}
+    return {**write, "bucket": bucket, "key": key, "saw": saw, "primary": primary}, {"outcome": outcome}
+
+
+def rows_of(*rows):
+    return [{"key": key, "values": values} for key, *values in rows]
+
+
+def listed(*rows, equal=(0, "open"), low=None, until=None, reverse=False, complete=True):
+    """Each row is a key and its values."""
+    return ({"verb": "scan", "bucket": "b", "equal": equal, "from": low, "until": until, "reverse": reverse},
+            {"outcome": "ok", "entries": rows_of(*rows), "complete": complete})
+
+
+class IndexesChecker(PythonChecker):
+    ZERO, TWO, TEN = ranked(0), ranked(2), ranked(10)
+    A, B, C = ("a", ZERO), ("b", TWO), ("c", TEN)
+    ABC = [indexed(*A), indexed(*B), indexed(*C)]
+    SIBLINGS = ("a", ZERO, TEN)
+
+    def test_each_kind_of_wrong_scan_is_rejected(self):
+        a, b, c, abc = self.A, self.B, self.C, self.ABC
+        self.assert_verdicts("indexed", check_indexes, wrong=[
+            ("index order", [*abc, listed(a, c, b)]),
+            ("index order", [*abc, listed(a, b, b, c)]),
+            ("index order", [*abc, listed(a, b, c, reverse=True)]),
+            ("index order", [[indexed(*a), indexed("a", self.TEN)], listed(*[self.SIBLINGS] * 3)]),
+            ("index match", [*abc, listed(a, b, c, low=2)]),
+            ("index match", [*abc, listed(a, until=0)]),
+            ("index match", [*abc, listed(a, equal=(0, "done"))]),
+            ("index match", [*abc, listed(a, equal=(0,), until="open")]),
+            ("index match", [*abc, listed(("a",), b, c)]),
+            ("index match", [indexed("a", ranked(None)), listed(("a", ranked(None)))]),
+            ("index missing", [*abc, listed()]),
+            ("index missing", [*abc, listed(a, b, equal=())]),
+            ("index missing", [*abc, listed(c, low=2)]),
+            ("index missing", [*abc, listed(a, c, complete=False)]),
+            ("index missing", [*abc, listed(b, reverse=True, complete=False)]),
+            ("index missing", [*abc, indexed("b", None, self.TWO, outcome="refused"), listed(a, c)]),
+            ("index missing", [*abc, indexed("b", None, self.TWO, bucket="other"), listed(a, c)]),
+            ("index missing", [*abc, listed(a, c), indexed("b", None, self.TWO)]),
+            ("index missing", [indexed(*a), indexed("a", self.TEN, self.ZERO), listed()]),
+            ("index missing", [indexed(*a), [indexed("a", ranked(0, number=1), self.ZERO), listed()]]),
+            ("index missing", [indexed(*a, primary=False), HEALED, listed()]),
+            ("I2", [indexed(*a), indexed("a", self.TEN, self.ZERO), listed(a)]),
+            ("I2", [indexed(*a), indexed("a", None, self.ZERO, primary=False), HEALED, listed(a)]),
+            ("I5", [indexed(*a, outcome="refused"), listed(a)]),
+            ("I6", [listed(a), indexed(*a)]),
+            ("I6", [*abc, listed(("a", self.TWO))])])
+
+    def test_a_scan_owes_only_the_keys_that_stayed_in_the_range_that_it_has_passed(self):
+        a, b, c, abc = self.A, self.B, self.C, self.ABC
+        self.assert_verdicts("indexed", check_indexes, right=[
+            [*abc, listed(a, b, c), listed(c, b, a, reverse=True), listed(b, low=2, until=10), listed(equal=(1,))],
+            [*abc, listed(a, complete=False), listed(c, reverse=True, complete=False), listed(complete=False)],
+            [indexed(*a), indexed("b", self.ZERO), listed(a, complete=False), listed(("b", self.ZERO), a)],
+            [indexed("a", ranked(None)), listed(equal=())],
+            [[indexed(*a), listed(), listed(a)]],
+            [indexed(*a), [indexed("a", self.TEN, self.ZERO), listed(), listed(a), listed(a, ("a", self.TEN))]],
+            [indexed("a", self.TEN, outcome="unknown"), indexed(*a), listed()],
+            [indexed(*a, primary=False), listed(), indexed("a", None, self.ZERO, primary=False), listed(a)],
+            [[indexed(*a), indexed("a", self.TEN)], indexed(*b), listed(self.SIBLINGS, b, self.SIBLINGS),
+             listed(self.SIBLINGS, b, self.SIBLINGS, reverse=True), listed(self.SIBLINGS, until=2)]])
+
+    def test_the_whole_index_must_equal_its_bucket(self):
+        bucket = {"a": {self.ZERO, self.TEN}, "b": {self.TWO}, "skipped": {ranked(None)}}
+        right = [self.SIBLINGS, self.B, self.SIBLINGS]
+        check_index_end("b", bucket, rows_of(*right))
+        for rows in (right[:2], right[::2], [*right, self.B], [*right, self.C], [*right, ("skipped", ranked(None))],
+                     [self.A, self.B, self.SIBLINGS]):
+            with self.subTest(rows=rows), self.assertRaisesRegex(Violation, "^index end:"):
+                check_index_end("b", bucket, rows_of(*rows))
+
+    def test_a_scrub_must_correct_nothing(self):
+        check_index_scrub({"n1": 0, "n2": 7}, {"n1": 0, "n2": 7})
+        with self.assertRaisesRegex(Violation, "^index scrub: n2 has corrected 1 "):
+            check_index_scrub({"n1": 0, "n2": 7}, {"n1": 0, "n2": 8})
 
 
 def changed(value, *saw, outcome="ok"):

@@ -1,5 +1,6 @@
 """The part that each workload plays in a run: its buckets, its clients, its last reads and its checker."""
 import contextlib
+import itertools
 import math
 import random
 from typing import Any, Iterable, Sequence, TypeVar
@@ -7,11 +8,15 @@ from typing import Any, Iterable, Sequence, TypeVar
 from clients import Load
 from faulty_cluster import SETTLE_S, FaultyCluster
 from history import Call, Fields, History, Violation
+from index_audit import corrections_around_scrub, read_bucket_and_index
+from index_ports import HttpIndexPort, NativeIndexPort
+from indexes import INDEXED_BUCKETS, IndexWorkload
+from indexes_checker import FIELDS, INDEX, check_index_end, check_index_scrub, check_indexes
 from locks import LockWorkload
 from locks_checker import check_locks
 from mirrors import MirroredWriters, MirrorPort, read_group
 from ports import HttpPort, NativePort, Port, RedisPort
-from processes import wait_until
+from processes import DONE, wait_until
 from ranges import ORDERED_BUCKET, RangeWorkload
 from ranges_checker import check_ranges
 from register_ports import REGISTER_BUCKET, HttpRegisterPort, NativeRegisterPort, RedisRegisterPort
@@ -267,6 +272,42 @@ class TransfersPart(Part):
                 f"{len(self._restored)} of {len(backups)} backups had a moment and were restored")
 
 
+class IndexesPart(Part):
+    def __init__(self, history: History, settings: Settings) -> None:
+        super().__init__(history, settings)
+        self._ends: dict[str, tuple[dict[str, set[str]], list[Fields]]] = {}  # each bucket's values and index
+        self._corrections: tuple[dict[str, int], dict[str, int]] = {}, {}
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {name: ("--conflict", conflict) for name, conflict in INDEXED_BUCKETS.items()}
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        for bucket in INDEXED_BUCKETS:
+            created = cluster["n1"].kvctl("index", "create", bucket, INDEX, *(f"--field={field}" for field in FIELDS))
+            assert created.returncode == DONE, created.stderr
+        ports = opened_in(busy, (NativeIndexPort(cluster, route=number > 0) for number in range(2)))
+        ports += opened_in(busy, (HttpIndexPort(cluster, self._chance("index", number)) for number in range(2)))
+        self._work = self._run(busy, IndexWorkload(ports, self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativeIndexPort(cluster)])
+        self._ends = {name: read_bucket_and_index(cluster["n1"], self._work, port, name) for name in INDEXED_BUCKETS}
+        self._corrections = corrections_around_scrub(cluster)
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("indexed")
+        check_indexes(calls)
+        for name, (values, entries) in self._ends.items():
+            check_index_end(name, values, entries)
+        check_index_scrub(*self._corrections)
+        scans = [call for call in calls if call.answer.get("entries") and not call.is_after_healing]
+        served = {(scan.asked["port"], scan.asked["bucket"]) for scan in scans}
+        for port, bucket in itertools.product((NativePort.name, HttpPort.name), INDEXED_BUCKETS):
+            require((port, bucket) in served, f"no scan of the index of {bucket} through the {port} port found a key")
+        return (f"{len(scans)} index scans with keys, {sum(len(entries) for _, entries in self._ends.values())} rows "
+                f"at the end, and a scrub of {len(self._corrections[0])} members")
+
+
 class ServicePart(Part):
     """It takes part in a run with sick nodes, and judges the calls of the other workloads too."""
 
@@ -285,4 +326,4 @@ class ServicePart(Part):
 
 
 PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,
-         "locks": LocksPart, "transfers": TransfersPart, "mirrors": MirrorsPart}
+         "locks": LocksPart, "transfers": TransfersPart, "mirrors": MirrorsPart, "indexes": IndexesPart}

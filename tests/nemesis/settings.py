@@ -5,7 +5,7 @@ from typing import Optional
 
 from sicknesses import SICKNESSES
 
-WORKLOADS = ("values", "ranges", "watches", "registers", "locks", "transfers", "mirrors")
+WORKLOADS = ("values", "ranges", "watches", "registers", "locks", "transfers", "mirrors", "indexes")
 
 
 @dataclasses.dataclass(frozen=True)
