@@ -54,17 +54,39 @@ Result<ExportPage> export_with_retries(Store& store, const ExportOptions& option
   }
 }
 
+enum class RedisLoadMode : uint8_t {
+  kAssess,        // --dry-run reads only the source.
+  kPreviewExact,  // --dry-run --mode exact also reads the bucket, and counts what it would delete.
+  kCopy,          // The default writes, and deletes nothing.
+  kCopyExact,     // --mode exact is the only one that deletes.
+};
+
+RedisLoadMode mode_of_load(const LoadRedisVerb& verb) {
+  if (verb.dry_run) return verb.exact ? RedisLoadMode::kPreviewExact : RedisLoadMode::kAssess;
+  return verb.exact ? RedisLoadMode::kCopyExact : RedisLoadMode::kCopy;
+}
+
+bool reads_bucket(RedisLoadMode mode) { return mode != RedisLoadMode::kAssess; }
+bool writes_keys(RedisLoadMode mode) {
+  return mode == RedisLoadMode::kCopy || mode == RedisLoadMode::kCopyExact;
+}
+bool finds_surplus_keys(RedisLoadMode mode) {
+  return mode == RedisLoadMode::kPreviewExact || mode == RedisLoadMode::kCopyExact;
+}
+bool deletes_keys(RedisLoadMode mode) { return mode == RedisLoadMode::kCopyExact; }
+
 class RedisLoad {
  public:
-  // A dry run has a session only with --mode exact.
+  // The session is needed only if the mode reads the bucket.
   RedisLoad(const LoadRedisVerb& verb, std::vector<RedisServer> servers, Session* session)
       : verb_(verb),
+        mode_(mode_of_load(verb)),
         servers_(std::move(servers)),
         session_(session),
-        clock_(session != nullptr ? clock_of_cluster(*session) : SurveyedClock()),
+        clock_(reads_bucket(mode_) ? clock_of_cluster(*session) : SurveyedClock()),
         report_(verb) {
     for (const RedisServer& server : servers_) keys_expected_ += server.keys;
-    if (session == nullptr || verb.dry_run) return;
+    if (!writes_keys(mode_)) return;
     loader_.emplace(
         session->store(), session->put_options(), LoaderLimits(),
         [this](const Position&, const std::string& key, const Status& why) {
@@ -75,14 +97,14 @@ class RedisLoad {
 
   int run() {
     Status status = report_.flush();
-    if (status.ok() && session_ != nullptr) status = note_stored_keys();
+    if (status.ok() && reads_bucket(mode_)) status = note_stored_keys();
     if (!status.ok()) return fail(status);
     for (size_t i = 0; i < servers_.size() && status.ok(); ++i) status = copy(servers_[i]);
     // The cluster's failure goes first, because its exit code says whether something may have been written.
     if (const Status finished = finish_writes(); !finished.ok()) status = finished;
     if (status.ok()) status = conclude();
     if (status.ok()) status = report_.flush();
-    if (status.ok() && verb_.dry_run) report_.print_assessment(usage_);
+    if (status.ok() && !writes_keys(mode_)) report_.print_assessment(usage_);
     report_.print_summary(status.ok());
     if (status.ok()) return report_.counts.refused == 0 ? kDone : kWrongUse;
     report_.say(status.to_string());  // not fail(): a load has no --op-id
@@ -127,7 +149,7 @@ class RedisLoad {
     if (!server.other_databases.empty())
       report_.say("note: the source also has keys in " + short_list(server.other_databases) +
                   "; each database needs its own load");
-    if (verb_.dry_run) {
+    if (!writes_keys(mode_)) {
       const Result<RedisReply> statistics =
           connection->call({"INFO", "commandstats"}, RedisReply::Kind::kText);
       if (!statistics.ok()) return statistics.status();
@@ -181,7 +203,7 @@ class RedisLoad {
       if (!connection.ok()) return connection.status();
       connections.push_back(*std::move(connection));
     }
-    if (!verb_.exact) return {};
+    if (!finds_surplus_keys(mode_)) return {};
     if (const uint64_t unread = report_.counts.unread; unread > 0)
       return unavailable("nothing was deleted, because " + counted(unread, "key") + " could not be read");
     return walk_bucket("looking for deleted keys", /*values=*/false,
@@ -205,12 +227,13 @@ class RedisLoad {
         absent_keys(connections, std::move(keys), verb_.key_prefix.size());
     if (!absent.ok()) return absent.status();
     const RemoveOptions options{.bucket = session_->target().bucket, .timeout = session_->target().timeout};
-    Status status = verb_.dry_run ? Status() : remove_keys(session_->store(), *absent, options);
+    Status status = deletes_keys(mode_) ? remove_keys(session_->store(), *absent, options) : Status();
     if (status.ok()) report_.counts.deleted += absent->size();
     return status;
   }
 
   const LoadRedisVerb& verb_;
+  const RedisLoadMode mode_;
   const std::vector<RedisServer> servers_;
   Session* const session_;
   const SurveyedClock clock_;
@@ -224,7 +247,8 @@ class RedisLoad {
 }  // namespace
 
 int run(const Target& target, const LoadRedisVerb& verb) {
-  if (verb.exact && !verb.yes && !verb.dry_run) {
+  const RedisLoadMode mode = mode_of_load(verb);
+  if (deletes_keys(mode) && !verb.yes) {
     complain(
         "nothing was changed; --mode exact deletes the keys that the source doesn't have. Repeat the command "
         "with --dry-run to count them, or with --yes to load");
@@ -233,10 +257,11 @@ int run(const Target& target, const LoadRedisVerb& verb) {
   std::signal(SIGPIPE, SIG_IGN);
   Result<std::vector<RedisServer>> servers = find_servers(verb.source);
   if (!servers.ok()) return fail(servers.status());
-  if (verb.dry_run && !verb.exact) return RedisLoad(verb, *std::move(servers), nullptr).run();
+  if (!reads_bucket(mode)) return RedisLoad(verb, *std::move(servers), nullptr).run();
   Result<Session> session = Session::open(target, /*routed=*/true);
   Status status = session.ok() ? check_bucket(*session) : session.status();
-  if (status.ok() && verb.exact) status = warn_of_hints(*session, "the load can't see or delete keys");
+  if (status.ok() && finds_surplus_keys(mode))
+    status = warn_of_hints(*session, "the load can't see or delete keys");
   if (!status.ok()) return fail(status);
   return RedisLoad(verb, *std::move(servers), &*session).run();
 }
