@@ -502,6 +502,9 @@ Result<ClientRequest::Body> body_from(const wire::Security& message) {
   return ClientRequest::Body(std::move(security));
 }
 
+// The order of these tests is part of the protocol. A newer kind of request also sets `routing`, `hints` or
+// `purge`, so that an older release answers that harmless request instead of closing the connection. Each
+// newer kind must therefore be tested before the one that it comes with.
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::string_view value) {
   using Body = ClientRequest::Body;
   if (request.has_conditional_write())
