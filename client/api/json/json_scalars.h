@@ -1,0 +1,14 @@
+// Reads JSON values as the text that an index compares.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ringkv {
+
+// Returns nothing unless `json` is an array of strings, numbers and booleans. A number keeps its spelling.
+std::optional<std::vector<std::string>> texts_of_json_array(std::string_view json);
+
+}  // namespace ringkv
