@@ -26,7 +26,9 @@ void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
   measuring_ = false;  // the previous boot's measurement never comes back
   reclaims_seen_ = 0;
   if (!garbage_trigger_) {
-    const uint64_t stored = stored_bytes(life.engine());
+    // The indexes can be larger than the records, and are no garbage.
+    const uint64_t of_indexes = life.engine().statistics()["index_table_bytes"];
+    const uint64_t stored = std::max(stored_bytes(life.engine()), of_indexes) - of_indexes;
     garbage_trigger_.emplace(live_data_of(life), stored - std::min(stored, life.hints().total().bytes));
   }
   keep_reserve(life, space);

@@ -90,7 +90,6 @@ struct ClientCompact {
 };
 struct ClientScrub {
   std::string node;
-  uint64_t index_corrections = 0;  // Only within a node. The check of the indexes has come first.
 };
 struct ClientPartitionSizes {
   std::string node;

@@ -295,7 +295,8 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
 
 void Life::on_message(NodeId, ClientAnswer&& answer, MessageOutbox& outbox) {
   if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
-  if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox))
+  if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox) &&
+      !index_scrubs_.take(answer, outbox))
     coordinator_.on(answer, moment(), outbox);
 }
 
@@ -308,7 +309,7 @@ void Life::on_message(NodeId, ReclaimDisk&& range, MessageOutbox&) {
   if (range.is_small && is_reclaiming()) return;  // Only one worker is set aside for compactions.
   auto status = std::make_shared<Status>();
   ++reclaims_;
-  if (!range.is_small) ++reclaims_begun_;
+  if (!range.is_small && range.family == Family::kData) ++reclaims_begun_;
   jobs_.run(
       Lane::kRead,
       [range, status](Engine& engine) { *status = engine.reclaim(range.family, range.lower, range.upper); },

@@ -35,6 +35,7 @@
 #include "replication/index/index_check.h"
 #include "replication/index/index_reader.h"
 #include "replication/index/index_scans.h"
+#include "replication/index/index_scrubs.h"
 #include "replication/replica/replica.h"
 #include "replication/ring/ring.h"
 #include "replication/watch/subscribers.h"
@@ -89,11 +90,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_request(const Arrival& arrival, Request&& request) {
     MessageOutbox outbox;
     if constexpr (std::is_same_v<Request, ClientScrub>) {
-      index_check_.run(arrival.deadline, outbox,
-                       [this, arrival, request](uint64_t corrections, MessageOutbox& later) mutable {
-                         request.index_corrections = corrections;
-                         convergence_.on(arrival, request, later);
-                       });
+      convergence_.on(index_scrubs_.begin(arrival), request, outbox);
     } else if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
       convergence_.on(arrival, request, outbox);
     } else if constexpr (std::is_same_v<Request, ClientScan>) {
@@ -297,12 +294,12 @@ class Life final : public DataPlane, private Committer::Observer {
   IndexCheck index_check_;
   IndexReader index_reader_{coordinator_.view(), wholeness_, index_check_};
   IndexScans index_scans_{coordinator_};
+  IndexScrubs index_scrubs_{coordinator_.environment(), index_check_};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
   // The coordinator comes next, because the registers and the watches share its view.
-  // The check of the indexes hands scrubs on to convergence, so it must fail them first.
-  const std::array<ProtocolCore*, 10> cores_ = {&cuts_,        &coordinator_, &registers_,   &atomic_writes_,
-                                                &watches_,     &subscribers_, &index_check_, &index_reader_,
-                                                &index_scans_, &convergence_};
+  const std::array<ProtocolCore*, 11> cores_ = {&cuts_,        &coordinator_,  &registers_,   &atomic_writes_,
+                                                &watches_,     &subscribers_,  &index_check_, &index_reader_,
+                                                &index_scans_, &index_scrubs_, &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;

@@ -19,15 +19,12 @@ constexpr size_t kProblemsMax = 100;
 
 }  // namespace
 
-void Scrubber::on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox) {
+void Scrubber::on(const Arrival& arrival, const ClientScrub&, MessageOutbox& outbox) {
   if (waiting_.size() >= kWaitingMax) {
     return environment_.answer(arrival.requester,
                                {.status = overloaded("several scrubs are under way already")}, outbox);
   }
-  waiting_.push_back({arrival.requester,
-                      arrival.deadline,
-                      environment_.view.ring().partitions(),
-                      {.index_corrections = scrub.index_corrections}});
+  waiting_.push_back({arrival.requester, arrival.deadline, environment_.view.ring().partitions()});
 }
 
 Time Scrubber::tick_due_at() const {

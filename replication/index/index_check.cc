@@ -14,7 +14,6 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kPauseAfterFailedStep = std::chrono::seconds(1);
-constexpr size_t kWaitsForCheckMax = 16;
 
 }  // namespace
 
@@ -46,8 +45,8 @@ void IndexCheck::adopt_indexes() {
   if (added.empty() && dropped.empty()) return;
 
   for (const auto& [id, counts] : dropped) {
-    const std::string prefix = entry_prefix(id);
-    parts_.store.stage_erasure(Family::kIndexes, prefix, position_behind_prefix(prefix));
+    parts_.store.stage_erasure(Family::kIndexes, entry_prefix(id), entry_prefix(id + 1));
+    dropped_.insert(id);
     state_.counting.erase(id);
     state_.ready.erase(id);
   }
@@ -117,30 +116,35 @@ void IndexCheck::on_committed(BatchNumber batch) {
   note_ready();
 }
 
-void IndexCheck::run(Time deadline, MessageOutbox& outbox, Then then) {
-  if (state_.counting.empty() || waiting_.size() >= kWaitsForCheckMax) return then(0, outbox);
-  waiting_.push_back({deadline, corrections_, std::move(then)});
+bool IndexCheck::run() {
+  if (state_.counting.empty()) return false;
   ask_for(CheckWalk::kRecords);
   save();
+  return true;
 }
 
-bool IndexCheck::can_step() const { return !is_stopped_ && parts_.puts_refused.empty(); }
+// No later write might come that would make the engine compact these ranges.
+void IndexCheck::reclaim_dropped(MessageOutbox& outbox) {
+  outbox.send(parts_.view.self(), ReclaimDisk{.lower = entry_prefix(*dropped_.begin()),
+                                              .upper = entry_prefix(*dropped_.rbegin() + 1),
+                                              .family = Family::kIndexes});
+  dropped_.clear();
+}
 
 Time IndexCheck::tick_due_at() const {
-  return waiting_.empty() && (state_.walk == CheckWalk::kNone || !can_step()) ? Time::max() : Time::min();
+  return state_.walk == CheckWalk::kNone || !can_step() ? Time::max() : Time::min();
 }
 
 // Each tick begins at most one step.
 void IndexCheck::tick(Moment moment, MessageOutbox& outbox) {
-  const bool is_done = state_.walk == CheckWalk::kNone && awaited_ == 0;
-  end_waits(is_done || !can_step() ? Time::max() : moment.now, outbox);
+  if (!dropped_.empty() && awaited_ == 0 && !is_stopped_) reclaim_dropped(outbox);
   if (state_.counting.empty() || !can_step()) return;
   const auto interval_ms =
       static_cast<uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(parts_.interval).count());
   // A clock that was far ahead at the last check must not put off the next one.
   const uint64_t now_ms = milliseconds(moment.wall_now);
   const uint64_t apart_ms = std::max(now_ms, state_.checked_ms) - std::min(now_ms, state_.checked_ms);
-  if (is_done && interval_ms != 0 && apart_ms >= interval_ms) {
+  if (is_done() && interval_ms != 0 && apart_ms >= interval_ms) {
     begin(CheckWalk::kRecords);
     save();
   }
@@ -186,20 +190,6 @@ void IndexCheck::on_step(CheckFindings findings, Moment moment) {
   save();
 }
 
-void IndexCheck::end_waits(Time due, MessageOutbox& outbox) {
-  for (Waiting& waiting : std::exchange(waiting_, {})) {
-    if (waiting.deadline > due) {
-      waiting_.push_back(std::move(waiting));
-    } else {
-      waiting.then(corrections_ - waiting.corrections_before, outbox);
-    }
-  }
-}
-
-void IndexCheck::fail_all(const Status& /*why*/, Time /*now*/, MessageOutbox& outbox) {
-  end_waits(Time::max(), outbox);
-}
-
 const IndexDescription* IndexCheck::find(uint64_t index) const {
   for (const auto& [stored_name, bucket] : *buckets_) {
     for (const IndexDescription& candidate : bucket.indexes) {
@@ -238,7 +228,7 @@ std::vector<IndexProgress> IndexCheck::progress() const {
 void IndexCheck::add_to(Metrics& metrics) const {
   metrics.gauge("indexes.building", state_.counting.size() - state_.ready.size(),
                 "Indexes that this node has yet to build.");
-  metrics.gauge("indexes.checking", state_.walk == CheckWalk::kNone && awaited_ == 0 ? 0 : 1,
+  metrics.gauge("indexes.checking", is_done() ? 0 : 1,
                 "1 while the node builds, cleans or verifies its indexes.");
   metrics.counter("indexes.corrections", corrections_,
                   "Index entries that a check has found missing or stray.");

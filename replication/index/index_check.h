@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -30,13 +29,15 @@ class IndexCheck final : public ProtocolCore {
     const std::string& puts_refused;  // The check pauses while the disk is nearly full.
     Duration interval;                // between two checks that nobody asks for; zero: there are none
   };
-  using Then = std::function<void(uint64_t corrections, MessageOutbox&)>;
 
   // `saved` is the record kIndexStateKey.
   IndexCheck(const Parts& parts, std::string_view saved);
 
-  // Runs a whole check. `then` is called earlier at the deadline, or if the check can't run.
-  void run(Time deadline, MessageOutbox& outbox, Then then);
+  // Begins a whole check, after the one that is under way. Returns false if there is no index.
+  bool run();
+  bool is_done() const { return state_.walk == CheckWalk::kNone && awaited_ == 0; }
+  bool can_step() const { return !is_stopped_ && parts_.puts_refused.empty(); }
+  uint64_t corrections() const { return corrections_; }
   // No further step begins.
   void stop() { is_stopped_ = true; }
 
@@ -46,7 +47,6 @@ class IndexCheck final : public ProtocolCore {
   void tick(Moment moment, MessageOutbox& outbox) override;
   Time tick_due_at() const override;
   void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) override;
-  void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
 
   // Returns nullptr if the ring has no index with this id.
   const IndexDescription* find(uint64_t index) const;
@@ -55,29 +55,22 @@ class IndexCheck final : public ProtocolCore {
   void add_to(Metrics& metrics) const;
 
  private:
-  struct Waiting {
-    Time deadline;
-    uint64_t corrections_before = 0;
-    Then then;
-  };
-
   void adopt_indexes();
   void begin(CheckWalk walk);
   void ask_for(CheckWalk walk);
   void save();
   void note_ready();
-  bool can_step() const;
+  void reclaim_dropped(MessageOutbox& outbox);
   void begin_step(MessageOutbox& outbox);
   void on_step(CheckFindings findings, Moment moment);
-  void end_waits(Time due, MessageOutbox& outbox);
 
   const Parts parts_;
   std::shared_ptr<const IndexedBuckets> buckets_;  // Workers and the commit thread share it.
   CheckState state_;                               // as staged
   std::set<uint64_t> ready_;                       // as committed
   std::vector<IndexSuspect> suspects_;             // They go into the open batch.
-  std::vector<Waiting> waiting_;
-  BatchNumber awaited_ = 0;  // The next step waits for this batch.
+  std::set<uint64_t> dropped_;                     // These indexes have yet to give their disk space back.
+  BatchNumber awaited_ = 0;                        // The next step waits for this batch.
   bool is_stepping_ = false;
   bool is_stopped_ = false;
   Time paused_until_;                               // after a failed read

@@ -47,10 +47,14 @@ class TopLevelFieldReader {
     if (depth_ == 1) next_ = find_value_field(fields_, name);
     return true;
   }
-  static bool parse_error(size_t /*position*/, const std::string& /*token*/,
-                          const nlohmann::json::exception& /*error*/) {
+  bool parse_error(size_t /*position*/, const std::string& /*token*/,
+                   const nlohmann::json::exception& error) {
+    constexpr int kNumberOverflow = 406;
+    has_huge_number_ = error.id == kNumberOverflow;
     return false;
   }
+
+  bool has_huge_number() const { return has_huge_number_; }
 
  private:
   // These two end the parse if the value is outside of any object.
@@ -66,7 +70,29 @@ class TopLevelFieldReader {
   std::vector<ValueFields::Field>& fields_;
   ValueFields::Field* next_ = nullptr;  // The next value belongs to this field.
   size_t depth_ = 0;
+  bool has_huge_number_ = false;
 };
+
+// `text` begins with an escape. Returns its UTF-16 unit, or 0 if it is of another kind.
+uint64_t escaped_unit(std::string_view text) {
+  return text.size() >= 6 && text.starts_with("\\u") ? from_hex(lower_case(text.substr(2, 4))).value_or(0)
+                                                     : 0;
+}
+
+// JSON allows the escape of half a surrogate pair, and JavaScript writes one for a string that was cut within
+// a character. The parser refuses it, so it becomes U+FFFD.
+std::string without_lone_surrogates(std::string_view json) {
+  std::string mended(json);
+  for (size_t at = json.find('\\'); at != std::string_view::npos; at = json.find('\\', at + 2)) {
+    const uint64_t half = escaped_unit(json.substr(at)) & 0xFC00;
+    if (half == 0xD800 && (escaped_unit(json.substr(at + 6)) & 0xFC00) == 0xDC00) {
+      at += 6;
+    } else if (half == 0xD800 || half == 0xDC00) {
+      mended.replace(at + 2, 4, "fffd");
+    }
+  }
+  return mended;
+}
 
 }  // namespace
 
@@ -81,10 +107,14 @@ ValueFields::ValueFields(std::span<const IndexDescription> indexes) {
 ValueFields ValueFields::of_json(std::span<const IndexDescription> indexes, std::string_view json) {
   ValueFields value(indexes);
   TopLevelFieldReader reader(value.fields_);
+  std::string mended;
+  if (json.find("\\u") != std::string_view::npos) json = mended = without_lone_surrogates(json);
   // The parser would take a zero byte for the end of the text.
-  if (json.find('\0') != std::string_view::npos ||
-      !nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
-    value.fault_ = "its value is not a JSON object";
+  if (json.find('\0') == std::string_view::npos &&
+      nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
+    return value;
+  value.fault_ = reader.has_huge_number() ? "its value has a number beyond the range of a double"
+                                          : "its value is not a JSON object";
   return value;
 }
 

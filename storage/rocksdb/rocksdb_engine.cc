@@ -192,6 +192,8 @@ class RocksdbEngine final : public Engine {
     for (const auto& [name, property] : kSums) {
       open_.database->GetAggregatedIntProperty(property, &figures[name]);
     }
+    open_.database->GetIntProperty(handle(Family::kIndexes), Properties::kLiveSstFilesSize,
+                                   &figures["index_table_bytes"]);
     for (const auto& [name, property] : kWholeDatabase) {
       open_.database->GetIntProperty(property, &figures[name]);
     }

@@ -57,6 +57,19 @@ class IndexedBuckets(RestoreCase):
         self.assertEqual(self.buckets(self.target)["b"]["indexes"], {**dict.fromkeys(own, ["y"]), "by-n": ["n:number"]})
         self.assertEqual(self.listed("b"), ["own", *KEYS])
 
+    def test_a_cluster_with_all_its_indexes_still_gets_the_keys(self) -> None:
+        self.back_up(self.source)
+        for number in range(256):
+            if number % 8 == 0:
+                self.ctl(self.target, "bucket", "create", f"full{number // 8}")
+            self.ctl(self.target, "index", "create", f"full{number // 8}", str(number), "--field", "x", "--no-wait")
+
+        warnings = self.ctl(self.target, "restore", self.backups, "--bucket", "b").stderr
+
+        self.assertIn("doesn't get the backup's index 'by-n' (n:number)", warnings)
+        self.assertEqual(self.buckets(self.target)["b"]["indexes"], {})
+        self.assertEqual(len(self.ctl(self.target, "--bucket", "b", "scan").stdout.split()), len(KEYS))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -202,6 +202,27 @@ class OneNodeFaults(IndexCase):
         self.assertEqual(self.listed(self.node), keys(50))
         self.assertEqual(self.node.json("scrub")["index_corrections"], 0)
 
+    def test_a_dropped_index_gives_its_disk_space_back(self) -> None:
+        load(self.node, numbered(500))
+        self.ctl(self.node, *CREATE)
+        self.ctl(self.node, "compact")
+        self.assertGreater(statistic(self.node, "engine.index_table_bytes"), 0)
+
+        self.ctl(self.node, "index", "drop", "", "by-n")
+
+        wait_until(lambda: statistic(self.node, "engine.index_table_bytes") == 0, "the compaction")
+
+    def test_a_scrub_reads_the_records_although_the_check_has_to_wait(self) -> None:
+        load(self.node, numbered(50))
+        self.ctl(self.node, *CREATE)
+        self.ctl(self.node, "fault", "disk-full", "n1", "on")
+
+        report = json.loads(self.node.kvctl("--json", "scrub").stdout)
+
+        self.assertEqual(report["records"], 50)
+        self.assertEqual(report["problems"], ["n1: the check of the indexes didn't finish: "
+                                              "the node is stopping, or its disk is nearly full"])
+
     def check_damaged_table(self, *finding: str) -> None:
         """The node has the only copy, so a lost partition could not come back."""
         load(self.node, numbered(500))

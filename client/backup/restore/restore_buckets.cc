@@ -49,23 +49,28 @@ void plan_new_bucket(BucketInfo bucket, const RingInfo& ring, BucketPlan& plan) 
   plan.to_create.push_back(bucket);
 }
 
-// An index that doesn't fit must not keep the keys from being restored.
-void plan_indexes(const BucketInfo& backed_up, const BucketInfo& existing, BucketPlan& plan) {
-  size_t count = existing.indexes.size();
+// Returns the backup's indexes that the bucket gains. An index that doesn't fit must not keep the keys from
+// being restored. `in_cluster` counts the cluster's indexes, including those that the restore adds.
+Indexes indexes_that_fit(const BucketInfo& backed_up, const Indexes& existing, size_t& in_cluster,
+                         BucketPlan& plan) {
+  Indexes added;
   for (const auto& [name, fields] : backed_up.indexes) {
-    if (const auto kept = existing.indexes.find(name); kept != existing.indexes.end()) {
+    if (const auto kept = existing.find(name); kept != existing.end()) {
       if (kept->second == fields) continue;
-      plan.warnings.push_back(cat(bucket_phrase(existing.name), " keeps its index ", display_key(name), " (",
+      plan.warnings.push_back(cat(bucket_phrase(backed_up.name), " keeps its index ", display_key(name), " (",
                                   escaped(short_list(kept->second)), "), which differs from the backup's (",
                                   escaped(short_list(fields)), ")"));
-    } else if (++count > kIndexesOfBucketMax) {
-      plan.warnings.push_back(cat(bucket_phrase(existing.name), " doesn't get the backup's index ",
+    } else if (existing.size() + added.size() >= kIndexesOfBucketMax || in_cluster >= kIndexesOfClusterMax) {
+      plan.warnings.push_back(cat(bucket_phrase(backed_up.name), " doesn't get the backup's index ",
                                   display_key(name), " (", escaped(short_list(fields)),
-                                  "), because a bucket has at most ", kIndexesOfBucketMax));
+                                  "), because a bucket has at most ", kIndexesOfBucketMax, ", and a cluster ",
+                                  kIndexesOfClusterMax));
     } else {
-      plan.indexes_to_add[existing.name][name] = fields;
+      added[name] = fields;
+      ++in_cluster;
     }
   }
+  return added;
 }
 
 Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& existing, BucketPlan& plan) {
@@ -85,7 +90,6 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
   compare("separator", separator_setting(existing.separator), separator_setting(backed_up.separator));
   compare("scope", scope_setting(existing.scope), scope_setting(backed_up.scope));
   compare("size limit", size_setting(existing.max_bytes), size_setting(backed_up.max_bytes));
-  plan_indexes(backed_up, existing, plan);
   return {};
 }
 
@@ -94,6 +98,8 @@ Status plan_existing_bucket(const BucketInfo& backed_up, const BucketInfo& exist
 Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selection, const Survey& target,
                                 const RingInfo& ring) {
   BucketPlan plan;
+  size_t indexes = 0;
+  for (const SurveyedBucket& bucket : target.buckets) indexes += bucket.settings.indexes.size();
   for (const SurveyedBucket& backed_up : target_buckets(manifest, selection)) {
     const BucketInfo& bucket = backed_up.settings;
     const auto existing =
@@ -101,9 +107,12 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
                      [&bucket](const SurveyedBucket& one) { return one.settings.name == bucket.name; });
     if (existing == target.buckets.end()) {
       plan_new_bucket(bucket, ring, plan);
-    } else if (Status status = plan_existing_bucket(bucket, existing->settings, plan); !status.ok()) {
-      return status;
+      plan.to_create.back().indexes = indexes_that_fit(bucket, {}, indexes, plan);
+      continue;
     }
+    if (Status status = plan_existing_bucket(bucket, existing->settings, plan); !status.ok()) return status;
+    Indexes added = indexes_that_fit(bucket, existing->settings.indexes, indexes, plan);
+    if (!added.empty()) plan.indexes_to_add[bucket.name] = std::move(added);
   }
   // A cluster with an older member refuses an indexed, limited, ordered, consistent or local bucket. Nothing
   // must have changed by then.

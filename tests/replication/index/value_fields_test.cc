@@ -41,7 +41,15 @@ TEST(ValueFields, ReadsEscapesBlanksAndAByteOrderMark) {
   EXPECT_EQ(of_json("\xef\xbb\xbf {\r\n\t\"\\u0061\" : \"\\u00e9\" }\r\n"), "\xc3\xa9");
 }
 
+TEST(ValueFields, HalfASurrogatePairBecomesTheReplacementCharacter) {
+  EXPECT_EQ(of_json(R"({"a": "x", "title": "cut \ud83d"})"), "x");
+  EXPECT_EQ(of_json(R"({"a": "\uDE00\ud83d\ud83d\ude00"})"), "\xef\xbf\xbd\xef\xbf\xbd\xf0\x9f\x98\x80");
+  EXPECT_EQ(of_json(R"({"a": "\\ud83d"})"), R"(\ud83d)");
+  EXPECT_EQ(of_json(R"({"a": "\ud83d)"), "its value is not a JSON object");
+}
+
 TEST(ValueFields, SaysWhyAValueIsSkipped) {
+  EXPECT_EQ(of_json(R"({"a": 1, "b": 1e999})"), "its value has a number beyond the range of a double");
   EXPECT_EQ(of_json(R"({"a": null})"), "its field 'a' is null");
   EXPECT_EQ(of_json(R"({"a": {"a": 1}})"), "its field 'a' is an object");
   EXPECT_EQ(of_json(R"({"a": ")" + std::string(1025, 'x') + "\"}"), "its field 'a' has more than 1024 bytes");
