@@ -190,7 +190,9 @@ std::string fault(const Include& include) {
   const std::string to = include.header.starts_with("ringkv/") ? "include" : folder_of(include.header);
   if (!kArrows.contains(to)) return "not a room: includes start at the root of the tree";
   if (std::regex_match(include.file, kToolsOnCores)) return "";
-  if (to == "util" && std::regex_match(include.file, kCores)) return "forbidden in a core";
+  // Most of util does I/O, but base64 is pure.
+  if (to == "util" && include.header != "util/base64.h" && std::regex_match(include.file, kCores))
+    return "forbidden in a core";
   return may_include(from, to) ? "" : "no arrow from " + from + " to " + to;
 }
 

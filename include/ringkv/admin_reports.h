@@ -202,7 +202,7 @@ using Indexes = std::map<std::string, std::vector<std::string>>;
 
 struct BucketInfo {
   std::string name = {};
-  std::string conflict = "siblings";  // or lww; fixed when made
+  std::string conflict = "siblings";  // or lww, or consistent; fixed when the bucket is created
   uint32_t r = 0;                     // 0: quorum
   uint32_t w = 0;
   uint64_t ttl_ms = 0;  // 0: none

@@ -206,11 +206,11 @@ class OneNodeFaults(IndexCase):
         load(self.node, numbered(500))
         self.ctl(self.node, *CREATE)
         self.ctl(self.node, "compact")
-        self.assertGreater(statistic(self.node, "engine.index_table_bytes"), 0)
+        self.assertGreater(statistic(self.node, self.node, "engine.index_table_bytes"), 0)
 
         self.ctl(self.node, "index", "drop", "", "by-n")
 
-        wait_until(lambda: statistic(self.node, "engine.index_table_bytes") == 0, "the compaction")
+        wait_until(lambda: statistic(self.node, self.node, "engine.index_table_bytes") == 0, "the compaction")
 
     def test_a_scrub_reads_the_records_although_the_check_has_to_wait(self) -> None:
         load(self.node, numbered(50))
