@@ -11,7 +11,7 @@ if(RINGKV_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 
 # The sub-folders of these only sort their files by subject, and share their parent's small unit.
-set(RINGKV_WHOLE_FOLDERS "^(client/backup|replication/coordinator|runtime|tools/kvctl)/(format|restore|reads|tls|files|text)$")
+set(RINGKV_WHOLE_FOLDERS "^(client/backup|node/doors/http|replication/coordinator|runtime|tools/kvctl)/(admin|files|format|keys|pages|reads|restore|text|tls)$")
 
 # A source goes into the first large unit that has a matching pattern. Each target has its own units of these names.
 # Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
@@ -23,8 +23,7 @@ set(RINGKV_LARGE_UNIT_cold
   "^node/c_api/(bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."
   "^node/(db_options|security_options|site_health|store_recovery)\\."
-  "^node/doors/http/((bucket|console|maintenance|plan|report|site)_routes|(group_sample|openapi)_route)\\."
-  "^node/doors/http/(member_gathering|shared_reports)\\."
+  "^node/doors/http/(admin/|pages/|keys/group_sample_route\\.)"
   "^replication/topology/"
   "^wire/client/wire_codec_(plans|reports)\\."
   "^tools/(common|kvctl|kvnode)/"

@@ -3,7 +3,7 @@ set(without_lua ${CMAKE_CURRENT_SOURCE_DIR}/doors/resp/scripts/no_lua.cc)
 ringkv_room(node ARROWS client wire runtime gossip replication storage base
   HEADERS ringkv_node_headers EXCEPT ${with_lua} ${without_lua})
 target_link_libraries(ringkv_node PRIVATE nlohmann_json::nlohmann_json)
-ringkv_embed(ringkv_node embedded_openapi_file doors/http/openapi.json)
+ringkv_embed(ringkv_node embedded_openapi_file doors/http/pages/openapi.json)
 file(GLOB console_files CONFIGURE_DEPENDS ../console/*.html ../console/*.css ../console/*.js ../console/*.svg)
 list(FILTER console_files EXCLUDE REGEX "/documents\\.js$")  # It has only types, which no browser loads.
 ringkv_embed(ringkv_node embedded_console_file ${console_files})

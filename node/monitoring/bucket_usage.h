@@ -15,7 +15,7 @@
 #include "base/statistics/metrics.h"
 #include "base/time.h"
 #include "node/doors/bucket_counts.h"
-#include "node/doors/http/member_gathering.h"
+#include "node/doors/http/admin/member_gathering.h"
 #include "node/monitoring/bucket_census.h"
 #include "node/monitoring/metrics_page.h"
 #include "replication/replica/bucket_limits.h"

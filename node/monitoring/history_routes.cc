@@ -11,7 +11,7 @@
 
 #include "base/text.h"
 #include "client/api/json/json_document.h"
-#include "node/doors/http/admin_calls.h"
+#include "node/doors/http/admin/admin_calls.h"
 #include "node/monitoring/bucket_usage.h"
 #include "node/monitoring/request_history.h"
 

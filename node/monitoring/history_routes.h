@@ -6,7 +6,7 @@
 
 #include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "node/doors/http/member_gathering.h"
+#include "node/doors/http/admin/member_gathering.h"
 #include "node/monitoring/metrics_page.h"
 
 namespace ringkv {
