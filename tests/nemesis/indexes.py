@@ -51,7 +51,10 @@ class IndexWorkload(Load):
         number = next(self._numbers)
         batch = self._batch = number // WRITES_OF_BATCH
         place = {"type": "indexed", "bucket": bucket, "key": f"indexed:{batch}:{chance.randrange(KEYS_OF_BATCH)}"}
-        seen = self._history.call(port, verb="get", **place)
+        if INDEXED_BUCKETS[bucket] == "siblings" and chance.random() < 0.25:
+            seen: Fields = {"outcome": "ok", "values": [], "context": ""}  # The put then adds a sibling.
+        else:
+            seen = self._history.call(port, verb="get", **place)
         if seen["outcome"] != "ok":
             return
         fields: Fields = {"batch": batch, "state": chance.choice(STATES), "rank": chance.choice(RANKS)}
