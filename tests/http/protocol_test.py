@@ -1,4 +1,5 @@
 """How requests are framed, the limits of the HTTP port, and clients that misbehave."""
+import json
 import pathlib
 import random
 import re
@@ -181,7 +182,11 @@ class Curl(OneNodeTest):
 
 class BadClients(OneNodeTest):
     def wait_for(self, name, condition):
-        wait_until(lambda: condition(statistic(self.node, name)), name)
+        def holds():
+            # A node that is taking in hundreds of MiB may not greet kvctl within its second.
+            answer = self.node.kvctl("--json", "stats").stdout
+            return bool(answer) and condition(json.loads(answer)[name])
+        wait_until(holds, name)
 
     def tearDown(self):
         self.doCleanups()
