@@ -1,4 +1,4 @@
-# Measures secondary indexes on three nodes, in about six minutes: a build, puts, pages, and the head of a queue.
+# Measures secondary indexes on three nodes, in about twelve minutes: a build, puts, pages, and the head of a queue.
 # Usage: tools/demo indexes
 # RINGKV_DEMO_KEYS (1000000) sets the number of keys and jobs. RINGKV_BIN names a folder of binaries to measure instead of
 # building the preset dist.
@@ -78,6 +78,5 @@ quietly bench small new jobs 1000
 quietly bench small old jobs "$keys"
 if compare 3 new_head old_head; then at_most 1 us "the head of a queue after $keys jobs, against that of a new queue"; fi
 
-use indexed
 claim "a scrub corrects no entry" same 0 "$("$bin/kvctl" --json scrub | figure index_corrections)"
 claims_end
