@@ -1,5 +1,4 @@
-// What a member stores about its indexes: which of them are built, and how far the check has come. These
-// functions are pure.
+// A member stores which of its indexes are built, and how far the check has come. These functions are pure.
 #pragma once
 
 #include <cstdint>

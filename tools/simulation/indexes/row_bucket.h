@@ -51,7 +51,7 @@ class RowBucket {
   RowVerdict check(const RowPage& page, const Reading& reading);
 
  private:
-  // What decides whether a RowWrite is owed.
+  // These facts decide whether a scan must list a RowWrite.
   struct Circumstances {
     std::string site;
     Time invoked_at;

@@ -74,7 +74,7 @@ std::string cursor_for_url(const std::string& cursor) {
   return url_safe_base64(base64(position));
 }
 
-// What the request has asked for, as far as it shapes the answer.
+// These options of the request shape the answer.
 struct PageForm {
   bool with_values = false;
   bool reads_index = false;
