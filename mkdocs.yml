@@ -61,6 +61,9 @@ nav:
   - Reference:
       - docs/configuration.md
       - docs/kvctl.md
+      - docs/reports.md
+      - docs/kvbench.md
+      - docs/file-formats.md
       - docs/http-admin.md
       - docs/limits.md
       - docs/performance.md
