@@ -18,6 +18,9 @@ const (
 	Consistent Conflict = "consistent" // A majority orders the writes. Conditions, atomic writes and locks need this.
 )
 
+// Indexes maps each name to one to three fields, as in {"by-age": {"status", "created:number"}}.
+type Indexes map[string][]string
+
 // BucketConfig holds the settings of a new bucket. Zero values mean the cluster's defaults.
 type BucketConfig struct {
 	Conflict  Conflict
@@ -27,10 +30,8 @@ type BucketConfig struct {
 	TTL       time.Duration
 	ExistOK   bool // A bucket that exists with this conflict rule and separator is no error. It only gains Indexes.
 
-	ChangeExisting bool // It is like ExistOK, but the bucket gets the settings that are not zero.
-
-	// Indexes maps each name to one to three fields, as in {"by-age": {"status", "created:number"}}.
-	Indexes map[string][]string
+	ChangeExisting bool     // It is like ExistOK, but the bucket gets the settings that are not zero.
+	Indexes        *Indexes // It is a pointer, so that a BucketConfig can be compared with ==.
 }
 
 // CreateBucket returns once every member serves the bucket. It needs the role admin.
@@ -48,8 +49,10 @@ func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConf
 	if config.Scope != "" {
 		body["scope"] = config.Scope
 	}
-	if len(config.Indexes) > 0 {
-		body["indexes"] = config.Indexes
+	var indexes Indexes
+	if config.Indexes != nil && len(*config.Indexes) > 0 {
+		indexes = *config.Indexes
+		body["indexes"] = indexes
 	}
 	_, err := s.do(ctx, newRequest(administering, http.MethodPost, "/v1/buckets", nil, &struct{}{}).withJSON(body))
 	var refusal *Error
@@ -57,7 +60,7 @@ func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConf
 		return err
 	}
 	var settings []Option
-	for index, fields := range config.Indexes { // The node leaves the ring as it is if the bucket has them all.
+	for index, fields := range indexes { // The node leaves the ring as it is if the bucket has them all.
 		settings = append(settings, AddIndex(index, fields...))
 	}
 	if config.ChangeExisting {
@@ -89,7 +92,7 @@ func MaxBytes(limit uint64) Option {
 // ChangeBucket changes the settings that it is given: R, W, TTL, Scope, MaxBytes, AddIndex and DropIndex.
 // Here TTL(0) removes the ttl. It needs the role admin.
 func (s *Store) ChangeBucket(ctx context.Context, name string, settings ...Option) error {
-	body, indexes := map[string]any{}, map[string][]string{}
+	body, indexes := map[string]any{}, Indexes{}
 	for _, o := range settings {
 		if o.name == "Bucket" || !o.isAmong("R W TTL Scope MaxBytes AddIndex DropIndex") {
 			return invalid("ChangeBucket does not take the option %q", o.name)

@@ -46,3 +46,11 @@ func TestTheReasonsOfIndexesHaveErrors(t *testing.T) {
 		t.Error("a reason matches the wrong error")
 	}
 }
+
+// Programs for release 0.4.0 may compare configurations, or use them as the keys of a map.
+func TestABucketConfigIsComparable(t *testing.T) {
+	indexed := BucketConfig{Indexes: &Indexes{"by-age": {"status", "created:number"}}}
+	if known := map[BucketConfig]bool{indexed: true}; !known[indexed] || indexed == (BucketConfig{}) {
+		t.Error("a configuration with indexes must equal only itself")
+	}
+}

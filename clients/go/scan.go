@@ -63,7 +63,8 @@ func (s *Store) Scan(prefix string, opts ...Option) *Scanner {
 			all[i] = After("")
 		}
 	}
-	return &Scanner{store: s, opts: all, refusal: checkScan(opts), err: checkScan(opts),
+	refusal := checkScan(opts)
+	return &Scanner{store: s, opts: all, refusal: refusal, err: refusal,
 		after: valueOf(all, "After", ""), left: valueOf(opts, "Limit", math.MaxInt)}
 }
 
@@ -102,7 +103,7 @@ type scanPage struct {
 	After   string
 }
 
-// fetch lets the last page end at the limit, because a node has cursors only between pages.
+// fetch lets the last page end at the limit, because only the rows of an index have cursors of their own.
 func (s *Scanner) fetch(ctx context.Context) error {
 	opts := append(s.opts, After(s.after))
 	if s.left < valueOf(opts, "PageSize", 1000) {

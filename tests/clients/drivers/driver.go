@@ -303,9 +303,9 @@ func (r request) call(ctx context.Context) (any, error) {
 		return nil, db.Close()
 	case "create_bucket":
 		config := ringkv.BucketConfig{Conflict: ringkv.Conflict(r.Conflict), Separator: r.OrderedBy,
-			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change, ExistOK: r.ExistOK, Indexes: map[string][]string{}}
+			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change, ExistOK: r.ExistOK, Indexes: &ringkv.Indexes{}}
 		for _, index := range r.Indexes {
-			config.Indexes[index.Name] = index.Fields
+			(*config.Indexes)[index.Name] = index.Fields
 		}
 		return nil, db.CreateBucket(ctx, r.Name, config)
 	case "update_bucket":
