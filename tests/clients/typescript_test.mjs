@@ -212,6 +212,14 @@ await test("a scan resumes within its first page", async () => {
   assert.deepEqual((await db.scan("page/", { after: scan.cursor }).next()).value?.key, first.value?.key);
 });
 
+await test("the bounds in ScanOptions have the type of a key, as in release 0.4.0", async () => {
+  /** @type {(options: import("ringkv").ScanOptions) => Promise<unknown>} */
+  const putAtStart = (options) => db.put(options.start ?? "bounds/", "");
+  const range = { start: "bounds/a" };
+  await putAtStart(range);
+  assert.equal(String((await db.scan("bounds/", range).next()).value?.key), range.start);
+});
+
 await test("an idle hour counts towards a deadline, but not towards a node's silence", async (t) => {
   let now = 0, caller = new AbortController();
   t.mock.method(performance, "now", () => now);

@@ -12,7 +12,7 @@ function spelling(name: string, value: IndexValue): string {
 }
 
 /** Returns the parameters that select the keys of a scan, with or without an index. */
-export function rangeOf({ index, equal, start, until, follow }: ScanOptions) {
+export function rangeOf({ index, equal, start, until, follow }: ScanOptions<Bytes | IndexValue>) {
   if (index === undefined && equal !== undefined) throw new TypeError("equal needs an index");
   if (index !== undefined && (typeof index !== "string" || !index)) throw new TypeError("index must be a name");
   if (index !== undefined && follow) throw new TypeError("the scan of an index can't follow; poll it instead");

@@ -81,16 +81,19 @@ export type IndexValue = string | number | bigint | boolean;
 /** Maps the name of each index to its one to three fields, as in `{ "by-age": ["status", "created:number"] }`. */
 export type Indexes = Readonly<Record<string, readonly string[]>>;
 
-/** Only the scan of a group or of an index takes `start`, `until` and `reverse`. Only a group takes `follow`. */
-export interface ScanOptions extends CallOptions {
+/**
+ * Only the scan of a group or of an index takes `start`, `until` and `reverse`. Only a group takes `follow`.
+ * `ScanOptions<IndexValue>` has the bounds of an index.
+ */
+export interface ScanOptions<Bound = Bytes> extends CallOptions {
   /** Reads this index of the bucket, in the order of its fields. The prefix must be empty. */
   index?: string;
   /** The values of the index's leading fields. `start` and `until` then bound the next field. */
   equal?: readonly IndexValue[];
   /** Only this whole key and higher ones, or with an index this value and higher ones. */
-  start?: Bytes | IndexValue;
+  start?: Bound;
   /** Only keys below this whole key, or with an index below this value. */
-  until?: Bytes | IndexValue;
+  until?: Bound;
   reverse?: boolean;
   keysOnly?: boolean;
   /** The most keys in one request. It doesn't end the scan. */

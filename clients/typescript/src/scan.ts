@@ -5,7 +5,7 @@ import type { Request } from "./endpoint";
 import { isTransient } from "./errors";
 import { rangeOf } from "./indexes";
 import { WATCH_RETRY_MS } from "./keys";
-import type { ScanOptions } from "./options";
+import type { IndexValue, ScanOptions } from "./options";
 import { Entry, type EntryJson } from "./results";
 
 const PAGE_SIZE_DEFAULT = 1000;
@@ -13,6 +13,8 @@ const PAGE_SIZE_DEFAULT = 1000;
 const INDEX_PAGE_SIZE_DEFAULT = 100;
 /** It lies before the first page, and is not empty, so that `while (cursor)` goes on. No node sees it. */
 const START_CURSOR = "(start)";
+
+type AnyScanOptions = ScanOptions<Bytes | IndexValue>;
 
 interface PageJson {
   entries: EntryJson[];
@@ -29,7 +31,7 @@ export interface Scan extends AsyncGenerator<Entry, void> {
 }
 
 /** Returns a function that fetches the next page, with at most `limit` keys. */
-function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions) {
+function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: AnyScanOptions) {
   const query = {
     prefix_b64: base64url("prefix", prefix),
     ...rangeOf(options),
@@ -56,7 +58,7 @@ function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptio
   };
 }
 
-export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanOptions): Scan {
+export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: AnyScanOptions): Scan {
   const { follow, pageSize = options.index ? INDEX_PAGE_SIZE_DEFAULT : PAGE_SIZE_DEFAULT } = options;
   if (follow && (options.reverse || options.after)) throw new TypeError("follow takes neither reverse nor after");
   let left = Math.floor(inRange("limit", options.limit ?? Infinity, 1));
@@ -65,7 +67,7 @@ export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: ScanO
   async function* run(): AsyncGenerator<Entry, void> {
     const nextPage = pagesOf(cluster, call, prefix, options);
     while (left > 0 && (follow || cursor !== undefined)) {
-      // The last page ends at the limit, because a node has cursors only between pages.
+      // The last page ends at the limit, because only the rows of an index have cursors of their own.
       const { entries, after } = await nextPage(Math.min(pageSize, left), cursor === START_CURSOR ? undefined : cursor);
       left -= entries.length;
       for (const entry of entries) {

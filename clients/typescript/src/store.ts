@@ -14,8 +14,9 @@ import { type Modifier, modify, Turns } from "./modify";
 import { Operation } from "./operations";
 import * as names from "./option-names";
 import type {
-  AtomicOptions, BucketChange, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, LockOptions,
-  ModifyOptions, PutItem, PutManyOptions, PutOptions, ScanOptions, UpdateOptions, WatchOptions, WriteOptions,
+  AtomicOptions, BucketChange, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, IndexValue,
+  LockOptions, ModifyOptions, PutItem, PutManyOptions, PutOptions, ScanOptions, UpdateOptions, WatchOptions,
+  WriteOptions,
 } from "./options";
 import { type Entry, type Receipt, receiptOf, type UpdateResult, type WatchedEntry } from "./results";
 import { scan, type Scan } from "./scan";
@@ -128,7 +129,7 @@ export class Store {
    * To resume a group's scan, pass the last key as `until` in reverse, or else with a zero byte appended as `start`.
    * With the option `index`, it lists the keys by the fields of their values.
    */
-  scan(prefix: Bytes = "", options: ScanOptions = {}): Scan {
+  scan(prefix: Bytes = "", options: ScanOptions<Bytes | IndexValue> = {}): Scan {
     return scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
   }
 
