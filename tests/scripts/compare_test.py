@@ -9,7 +9,8 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "tools/compare"))
 
-from figures import ComparisonError, Row, kvbench_rate, table, valkey_benchmark_rate  # noqa: E402
+from figures import (ComparisonError, Row, dqlite_benchmark_rate, kvbench_rate, table,  # noqa: E402
+                     valkey_benchmark_rate)
 from main import measure  # noqa: E402
 
 CSV_HEADER = '"test","rps","avg_latency_ms"\n'
@@ -28,6 +29,14 @@ class Compare(unittest.TestCase):
         self.assertEqual(kvbench_rate(json.dumps(clean)), 12.5)
         for name in ("errors", "unknown", "misses"):
             self.assertRaisesRegex(ComparisonError, f"2 {name}", kvbench_rate, json.dumps({**clean, name: 2}))
+
+    def test_dqlite_counts_the_writes_after_the_warm_up_and_only_the_last_may_fail(self):
+        starts = "".join(f"{half_seconds * 500_000_000} 0.75\n" for half_seconds in range(10, 16))
+        report = f"n 6\nn_err 1\navg [ms] 0.75\nmeasurements [timestamp in ns] [ms]\n{starts}\nerrors\n"
+        self.assertEqual(dqlite_benchmark_rate(report + "8000000000 context deadline exceeded\n\n", 1, 2), 2)
+        self.assertRaisesRegex(ComparisonError, "1 errors, such as: 6000000000 not leader", dqlite_benchmark_rate,
+                               report + "6000000000 not leader\n\n", 1, 2)
+        self.assertRaisesRegex(ComparisonError, "made no write", dqlite_benchmark_rate, "", 1, 2)
 
     def test_the_table_has_medians_and_ranges_and_names_each_request_once(self):
         rows = [Row("put", "A", "synced", float, [99960, 1234, 12345]), Row("put", "B", "buffered", float, [87.2])]

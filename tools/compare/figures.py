@@ -1,6 +1,7 @@
 """Reads the rates that the benchmarks print, and formats them as a Markdown table."""
 import csv
 import json
+import re
 import statistics
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -33,6 +34,18 @@ def valkey_benchmark_rate(output: str) -> float:
     if len(reports) != 1:
         raise ComparisonError(f"expected one result from valkey-benchmark, but it printed: {output}")
     return float(reports[0]["rps"]) / len(reports[0]["test"].split(" ; "))
+
+
+def dqlite_benchmark_rate(report: str, warm_up_seconds: int, seconds: int) -> float:
+    """Counts the writes that began after the warm-up. The report has the start of each, in nanoseconds."""
+    writes, _, errors = report.partition("\nerrors\n")
+    # The end of the run cancels the write that is under way.
+    if failures := [line for line in errors.splitlines() if line and not line.endswith("context deadline exceeded")]:
+        raise ComparisonError(f"dqlite-benchmark counted {len(failures)} errors, such as: {failures[0]}")
+    starts = [int(start) for start in re.findall(r"^(\d+) [\d.]+$", writes, re.MULTILINE)]
+    if not starts:
+        raise ComparisonError(f"dqlite-benchmark made no write: {report}")
+    return sum(start >= starts[0] + warm_up_seconds * 10**9 for start in starts) / seconds
 
 
 def three_digits(rate: float) -> str:

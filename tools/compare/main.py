@@ -1,4 +1,4 @@
-"""Measures ringkv, etcd and Valkey with the same load, and prints a Markdown table. It takes about 12 minutes.
+"""Measures ringkv, etcd, Valkey and dqlite, and prints a Markdown table. It takes about 13 minutes.
 
 RINGKV_BIN names a folder with kvnode, kvctl and kvbench to use instead of building them.
 The servers keep their data in TMPDIR, which must be on the disk that you want to measure.
@@ -19,7 +19,7 @@ from pathlib import Path
 from figures import ComparisonError, Row, table, three_digits
 from processes import run
 from systems import (CLIENTS, CONSISTENT_BUCKET, DRIVER, INCREMENT, PEER_PROGRAMS, ROOT, SET, VALUE_BYTES,
-                     WAIT_FOR_DISKS, WAIT_FOR_MEMORY, Bench, Etcd, Ringkv, Valkey, newest_etcd)
+                     WAIT_FOR_DISKS, WAIT_FOR_MEMORY, Bench, Dqlite, Etcd, Ringkv, Valkey, newest_etcd)
 
 
 def number_in(lowest: int, highest: int) -> Callable[[str], int]:
@@ -44,7 +44,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--rounds", type=number_in(1, 99), default=3, help="runs of each row (default: 3)")
     parser.add_argument("--keys", type=number_in(100, 1000000), default=100000, help="number of keys (default: 100000)")
     parser.add_argument("--optimised", type=program, metavar="KVNODE", default=profiled if profiled.exists() else None,
-                        help="the optimised kvnode (default: build/profiled/bin/kvnode, if it exists)")
+                        help="the packaged kvnode (default: build/profiled/bin/kvnode, if it exists)")
     parser.add_argument("--etcd", type=program, metavar="PROGRAM",
                         help="the etcd server (default: the newer of conda-forge's and Debian's)")
     parser.add_argument("--base-port", type=number_in(1024, 32600), metavar="PORT",
@@ -67,7 +67,8 @@ def prepare_programs() -> Path:
     return ROOT / "build/dist-tree/bin"
 
 
-def plan_rows(builds: list[Ringkv], etcd: Etcd, *, single: Valkey, replicated: Valkey, synced: Valkey) -> list[Row]:
+def plan_rows(builds: list[Ringkv], etcd: Etcd, dqlite: Dqlite, *, single: Valkey, replicated: Valkey,
+              synced: Valkey) -> list[Row]:
     """Only the first build runs the rows of the consistent bucket, which keeps the comparison short."""
     def each_build(request: str, guarantee: str, *arguments: str) -> list[Row]:
         return [Row(request, build.name, guarantee, partial(build.rate, *arguments)) for build in builds]
@@ -87,6 +88,8 @@ def plan_rows(builds: list[Ringkv], etcd: Etcd, *, single: Valkey, replicated: V
         Row("synced put", f"{synced.name}, `WAITAOF`", disks, partial(synced.rate, SET, WAIT_FOR_DISKS)),
         Row("consistent put", ringkv.name, linearizable, partial(ringkv.rate, "put", *consistent)),
         Row("consistent put", etcd.name, linearizable, partial(etcd.rate, "put")),
+        Row("consistent put, one client", ringkv.name, linearizable, ringkv.one_writer),
+        Row("consistent put, one client", dqlite.name, linearizable, dqlite.one_writer),
         Row("consistent get", ringkv.name, "linearizable", partial(ringkv.rate, "get", *consistent)),
         Row("consistent get", etcd.name, "linearizable", partial(etcd.rate, "get")),
         Row("compare-and-set of one key", ringkv.name, linearizable, ringkv.compare_and_set),
@@ -112,10 +115,10 @@ def compare(arguments: argparse.Namespace, cleanup: ExitStack) -> None:
     bench = Bench(prepare_programs(), keys=arguments.keys, seconds=arguments.seconds, scratch=scratch, cleanup=cleanup)
     port = arguments.base_port
     print(f"starting the servers, and storing {bench.keys:,} keys in each system", file=sys.stderr)
-    builds = [Ringkv(bench, port, arguments.optimised, "optimised")] if arguments.optimised else []
-    builds.append(Ringkv(bench, port + 40, bench.programs / "kvnode", "plain"))
+    builds = [Ringkv(bench, port, arguments.optimised, "packaged")] if arguments.optimised else []
+    builds.append(Ringkv(bench, port + 40, bench.programs / "kvnode", "dist"))
     builds[0].add_consistent_bucket()
-    rows = plan_rows(builds, Etcd(bench, port + 80, arguments.etcd or newest_etcd()),
+    rows = plan_rows(builds, Etcd(bench, port + 80, arguments.etcd or newest_etcd()), Dqlite(bench, port + 86),
                      single=Valkey(bench, port + 90, replicas=0, synced=False),
                      replicated=Valkey(bench, port + 91, replicas=2, synced=False),
                      synced=Valkey(bench, port + 94, replicas=2, synced=True))

@@ -1,12 +1,13 @@
 """The compared systems. Each constructor starts servers and stores all keys. Measurements return a rate per second."""
 import re
 import signal
+import tempfile
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
-from figures import ComparisonError, kvbench_rate, valkey_benchmark_rate
-from processes import HOST, run, start_server, wait_until
+from figures import ComparisonError, dqlite_benchmark_rate, kvbench_rate, valkey_benchmark_rate
+from processes import HOST, require_free, run, start_server, wait_until
 
 ROOT = Path(__file__).resolve().parents[2]
 PEER_PROGRAMS = ROOT / "build/compare/bin"
@@ -62,7 +63,7 @@ class Ringkv:
     """Three nodes with the default quorums, on ports up to `base_port` + 33."""
 
     def __init__(self, bench: Bench, base_port: int, kvnode: Path, build: str) -> None:
-        self.name = f"ringkv, {build} build"
+        self.name = f"ringkv, {build}"
         self.version = version_of(kvnode)
         self._bench = bench
         self._node = f"{HOST}:{base_port + 11}"
@@ -83,6 +84,10 @@ class Ringkv:
     def rate(self, workload: str, *flags: str) -> float:
         return self._measure(workload, "--no-load", "--keys", self._bench.keys, "--groups", 1, *flags)
 
+    def one_writer(self) -> float:
+        return self._measure("put", "--no-load", "--keys", self._bench.keys, "--groups", 1,
+                             "--bucket", CONSISTENT_BUCKET, clients=1)
+
     def compare_and_set(self) -> float:
         return self._measure("contended", "--bucket", CONSISTENT_BUCKET)
 
@@ -95,12 +100,12 @@ class Ringkv:
     def _fill(self, *flags: str) -> None:
         self._kvbench("get", "--keys", self._bench.keys, "--groups", 1, "--warm-up", 0.1, "--duration", 0.1, *flags)
 
-    def _measure(self, workload: str, *flags: object) -> float:
-        return self._kvbench(workload, "--depth", 1, "--duration", self._bench.seconds, *flags)
+    def _measure(self, workload: str, *flags: object, clients: int = CLIENTS) -> float:
+        return self._kvbench(workload, "--depth", 1, "--duration", self._bench.seconds, *flags, clients=clients)
 
-    def _kvbench(self, workload: str, *flags: object) -> float:
+    def _kvbench(self, workload: str, *flags: object, clients: int = CLIENTS) -> float:
         output = run(self._bench.programs / "kvbench", "--node", self._node, "--json", "--workload", workload,
-                     "--connections", CLIENTS, "--value-size", VALUE_BYTES, *flags)
+                     "--connections", clients, "--value-size", VALUE_BYTES, *flags)
         self._settle()
         return kvbench_rate(output)
 
@@ -132,6 +137,45 @@ class Etcd:
 
     def rate(self, workload: str) -> float:
         return float(self._bench.driver(f"etcd-{workload}", self._ports))
+
+
+class Dqlite:
+    """Three nodes of dqlite-benchmark, on three ports from `base_port` on. Each measurement makes a new cluster."""
+
+    def __init__(self, bench: Bench, base_port: int) -> None:
+        self.name = f"dqlite {run('dpkg-query', '-W', '-f', '${source:Upstream-Version}', 'libdqlite0')}"
+        self._bench = bench
+        self._ports = [base_port, base_port + 1, base_port + 2]
+        self._leader = f"{HOST}:{base_port}"
+
+    def one_writer(self) -> float:
+        """dqlite-benchmark doesn't wait until three nodes vote, so the last node joins, and then restarts to write."""
+        with ExitStack() as cleanup:
+            folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(dir=self._bench.scratch)))
+            for joined, port in enumerate(self._ports, 1):
+                server = start_server(cleanup, folder / str(port), port, *self._command(folder, port))
+                wait_until("a dqlite node has joined", lambda: len(self._roles()) == joined)
+            wait_until("all three dqlite nodes vote", self._all_vote)
+            server.kill()
+            server.wait()
+            require_free(self._ports[-1])
+            run(*self._command(folder, self._ports[-1]), "--driver", "--workers", 1,
+                "--cluster", ",".join(f"{HOST}:{port}" for port in self._ports),
+                "--duration", 1 + self._bench.seconds, "--key-size", len(RANDOM_KEY), "--value-size", VALUE_BYTES)
+            if not self._all_vote():
+                raise ComparisonError("a dqlite node lost its vote during the measurement")
+            report = "".join(path.read_text() for path in folder.glob("*/results/0-exec-*"))
+        return dqlite_benchmark_rate(report, 1, self._bench.seconds)
+
+    def _command(self, folder: Path, port: int) -> list[object]:
+        joining = ["--join", self._leader] if port != self._ports[0] else []
+        return ["dqlite-benchmark", "--dir", folder, "--db", f"{HOST}:{port}", *joining]
+
+    def _roles(self) -> list[str]:
+        return [line.rpartition("|")[2] for line in run("dqlite", "-s", self._leader, "roles", ".cluster").split()]
+
+    def _all_vote(self) -> bool:
+        return self._roles() == ["voter"] * 3
 
 
 class Valkey:
