@@ -58,9 +58,10 @@ def waits_at(nodes):
 class Driver:
     """One driver process. Its calls go to the consistent, ordered bucket with its client's name by default."""
 
-    def __init__(self, client):
+    def __init__(self, client, command=None, environment=ENVIRONMENT):
+        """`command` runs another driver than today's."""
         self.client = client
-        self.process = subprocess.Popen(program_in(client, "drivers", "driver"), env=ENVIRONMENT, text=True,
+        self.process = subprocess.Popen(command or program_in(client, "drivers", "driver"), env=environment, text=True,
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self._connected = False
         self._ids = itertools.count(1)

@@ -1,5 +1,5 @@
-# These tests use the helpers of four other folders.
-set(helpers cluster security backup redis)
+# These tests use the helpers of five other folders.
+set(helpers cluster security backup redis clients)
 list(TRANSFORM helpers PREPEND ${PROJECT_SOURCE_DIR}/tests/)
 list(JOIN helpers : python_path)
 set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${python_path})

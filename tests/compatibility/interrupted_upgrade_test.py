@@ -1,8 +1,8 @@
-"""Half of a loaded cluster of release 0.3.0 is upgraded and goes back. Then all of it is upgraded.
+"""Half of a loaded cluster of an old release is upgraded and goes back. Then all of it is upgraded.
 
-The clients are those of 0.3.0, and one program keeps its client, its watch and its lock all the time.
-Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup:tests/redis \\
-    python3 tests/compatibility/interrupted_upgrade_test.py
+The clients are those of that release, and one program keeps its client, its watch and its lock all the time.
+Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup:tests/redis:tests/clients \\
+    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04]
 """
 import json
 import subprocess
@@ -12,7 +12,8 @@ import unittest
 from backups import ctl
 from clients import Counting, check_all_there
 from loads import STOPPING_IN_0_3, check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_3, VersionedCluster, old_python_environment
+from old_clients import Withdrawals, old_drivers
+from old_release import NEW, V0_3, V0_4, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, wait_converged, wait_hints_drained, wait_joined, wait_until
 from registers import BUCKET, Registers
 
@@ -35,8 +36,10 @@ with ringkv.connect(sys.argv[2:]) as store, store.lock("locks/shop", bucket=buck
 
 @unittest.skipUnless(LONG, "for --long")
 class InterruptedUpgrade(unittest.TestCase):
+    release: str
+
     def setUp(self):
-        self.cluster = self.enterContext(VersionedCluster([V0_3] * 4, flags=("--partitions", "16"), http=True))
+        self.cluster = self.enterContext(VersionedCluster([self.release] * 4, flags=("--partitions", "16"), http=True))
         self.nodes = self.cluster.live()
         wait_joined(self.nodes[0])
         ctl(self.nodes[0], "bucket", "create", BUCKET, "--conflict", "consistent", "--separator", "/")
@@ -44,43 +47,73 @@ class InterruptedUpgrade(unittest.TestCase):
         load(self.nodes[0], BEFORE.items())
         self.program = self.enterContext(subprocess.Popen(
             [sys.executable, "-c", PROGRAM, BUCKET, *(node.address for node in self.nodes)], text=True,
-            env=self.enterContext(old_python_environment(V0_3)), stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+            env=self.enterContext(old_python_environment(self.release)),
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.addCleanup(self.program.kill)
         self.assertEqual(self.program.stdout.readline(), "ready\n")
         self.orders = 0
         self.registers = self.enterContext(Registers(self.cluster))
-        self.puts = self.enterContext(Counting(kvctl_for_each_first_node(V0_3, self.nodes), pause=0.05))
+        self.puts = self.enterContext(Counting(kvctl_for_each_first_node(self.release, self.nodes), pause=0.05))
+        self.loads = [self.puts]
 
     def write(self):
         self.registers.wait_for_writes()
-        wait_for_more_writes([self.puts])
+        wait_for_more_writes(self.loads)
         self.orders += 1
         print(file=self.program.stdin, flush=True)
         self.assertEqual(self.program.stdout.readline().split(), [str(self.orders)] * 3)
 
-    def test_nothing_is_lost_and_old_clients_go_on_after_the_first_atomic_write(self):
+    def upgrade(self):
         n1, n2, _, _ = self.nodes
-        steps = [(n1, NEW), (n2, NEW), (n2, V0_3), (n1, V0_3), *((node, NEW) for node in self.nodes)]
+        steps = [(n1, NEW), (n2, NEW), (n2, self.release), (n1, self.release), *((node, NEW) for node in self.nodes)]
         for node, version in steps:
             self.write()
             self.cluster.restart(node, version, meanwhile=self.write)
             wait_hints_drained(node)
+        self.stops = len(steps)
 
-        request = json.dumps({"ops": [{"op": "get", "key": "shop/count"},
-                                      {"op": "put", "key": "orders/1", "value": "sent"}]}).encode()
-        wait_until(lambda: n1.kvctl("--bucket", BUCKET, "atomic", "-", stdin=request).returncode == DONE,
-                   "an atomic write")
+    def check_nothing_is_lost(self, allowed=None):
+        """Call it after the cluster has used a feature that the old release lacks."""
+        n1, n2, _, _ = self.nodes
         self.write()
         self.program.stdin.close()
         self.assertEqual(self.program.wait(), DONE)
 
         self.registers.finish(self.nodes)
-        self.puts.end()
-        check_failures([self.puts], stops=len(steps), allowed=STOPPING_IN_0_3)
+        for writes in self.loads:
+            writes.end()
+        check_failures(self.loads, self.stops, allowed)
         wait_converged(n1)
         check_all_there(n1, BEFORE, self.puts)
         self.assertEqual(n1.json("scrub")["problems"], [])
-        self.cluster.check_downgrade_is_refused(n2, V0_3)
+        self.cluster.check_downgrade_is_refused(n2, self.release)
+
+
+class From03(InterruptedUpgrade):
+    release = V0_3
+
+    def test_nothing_is_lost_and_old_clients_go_on_after_the_first_atomic_write(self):
+        self.upgrade()
+        request = json.dumps({"ops": [{"op": "get", "key": "shop/count"},
+                                      {"op": "put", "key": "orders/1", "value": "sent"}]}).encode()
+        wait_until(lambda: self.nodes[0].kvctl("--bucket", BUCKET, "atomic", "-", stdin=request).returncode == DONE,
+                   "an atomic write")
+        self.check_nothing_is_lost(allowed=STOPPING_IN_0_3)
+
+
+class From04(InterruptedUpgrade):
+    """The release's TypeScript, Go and asyncio clients also write atomically all the time."""
+
+    release = V0_4
+
+    def test_nothing_is_lost_and_old_clients_go_on_after_the_first_index(self):
+        withdrawals = self.enterContext(Withdrawals(self.enterContext(old_drivers(V0_4, self.nodes))))
+        self.loads.append(withdrawals)
+        self.upgrade()
+        wait_until(lambda: self.nodes[0].kvctl("index", "create", BUCKET, "by-n", "--field", "n").returncode == DONE,
+                   "an index")
+        self.check_nothing_is_lost()
+        withdrawals.check_kept()
 
 
 if __name__ == "__main__":
