@@ -11,6 +11,7 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kKeysLookPause = std::chrono::milliseconds(100);
+constexpr Duration kKeysRoundPauseMax = std::chrono::seconds(10);
 constexpr Duration kKeysAnswerWithin = std::chrono::seconds(1);
 constexpr Duration kRenewalRecordedWithin = std::chrono::seconds(10);
 
@@ -56,7 +57,8 @@ void KeyKeeper::on_ring() {
     audit_({.who = "the cluster", .action = "remove-member", .target = before.name, .outcome = "ok"});
   }
   follows_ring_ = ring().security.authorities.empty();
-  looks_at_ = {};
+  looks_at_ = fetches_at_ = {};
+  round_pause_ = {};
 }
 
 void KeyKeeper::on_tick(Time now) {
@@ -67,8 +69,9 @@ void KeyKeeper::on_tick(Time now) {
     follows_ring_ = status.ok();
     report(status);
   }
-  if (follows_ring_ && !fetching_ && shares_ca_keys(ring()) && !has_all_ca_keys(keyring_, ring().security))
-    fetch_ca_keys();
+  if (follows_ring_ && !fetching_ && now >= fetches_at_ && shares_ca_keys(ring()) &&
+      !has_all_ca_keys(keyring_, ring().security))
+    fetch_ca_keys(now);
   remove_void_join_token();
   record_renewal(now);
 }
@@ -78,11 +81,16 @@ void KeyKeeper::report(const Status& status) {
     environment_.log.error("node", cat("the TLS files can't be updated: ", status.message()));
 }
 
-// The members are asked in turn, because only some may have a new key yet.
-void KeyKeeper::fetch_ca_keys() {
+// The members are asked in turn, because only some may have a new key yet. The pause after each round
+// doubles, because nobody has the key if its only holder was lost.
+void KeyKeeper::fetch_ca_keys(Time now) {
   const std::vector<Member>& members = ring().members;
   for (size_t tried = 0; tried < members.size(); ++tried) {
     const Member& other = members[next_asked_++ % members.size()];
+    if (next_asked_ % members.size() == 0) {
+      fetches_at_ = now + round_pause_;
+      round_pause_ = std::clamp(2 * round_pause_, kKeysLookPause, kKeysRoundPauseMax);
+    }
     if (other.node == member_.self() || !member_.is_up(other.node)) continue;
     fetching_ = true;
     return questions_.ask(other, SecurityAction::kCaKeys, kKeysAnswerWithin,

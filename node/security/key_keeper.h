@@ -38,7 +38,7 @@ class KeyKeeper {
  private:
   const RingDescription& ring() const { return life_.ring().description(); }
   void report(const Status& status);
-  void fetch_ca_keys();
+  void fetch_ca_keys(Time now);
   void remove_void_join_token();
   void record_renewal(Time now);
 
@@ -56,6 +56,8 @@ class KeyKeeper {
   size_t next_asked_ = 0;
   bool fetching_ = false;
   Time looks_at_{};
+  Time fetches_at_{};
+  Duration round_pause_{};
   Time renews_at_{};
 };
 

@@ -103,6 +103,26 @@ TEST_F(CaKeys, ReachAMemberThatWasDownForAWholeRotation) {
   EXPECT_EQ(node(3).keyring().files().authority_keys, node(2).keyring().files().authority_keys);
 }
 
+TEST_F(CaKeys, ThatNobodyHasAreAskedForSeldomAndArriveWhenTheirHolderReturns) {
+  ASSERT_EQ(act(1, SecurityAction::kRotateCa), Status());
+  take_down(1);
+  for (const uint32_t number : {2, 3}) {
+    SimulatedKeyring::Files files = node(number).keyring().files();
+    ASSERT_EQ(files.authority_keys.erase(security_at(number).authorities.at(1).certificate), 1U);
+    node(number).keyring().set_files(files);
+  }
+  pass(std::chrono::seconds(30));
+
+  const uint64_t answers_before = node(2).keyring().imports();
+  pass(std::chrono::seconds(60));
+  const uint64_t answers = node(2).keyring().imports() - answers_before;
+  EXPECT_GE(answers, 5U);
+  EXPECT_LE(answers, 7U);
+
+  ASSERT_EQ(start(1), Status());
+  EXPECT_TRUE(pass_until([this] { return has_ca_keys(2) && has_ca_keys(3); }, std::chrono::seconds(25)));
+}
+
 TEST_F(CaKeys, AFinishedRotationVoidsTheJoinTokens) {
   ASSERT_EQ(act(1, SecurityAction::kRotateCa), Status());
   ASSERT_EQ(act(1, SecurityAction::kFinishRotation), Status());

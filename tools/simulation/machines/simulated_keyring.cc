@@ -145,6 +145,7 @@ std::string SimulatedKeyring::export_keys() const {
 }
 
 Status SimulatedKeyring::import_keys(std::string_view pem) {
+  ++imports_;
   for (const std::string& certificate : files_.authorities) {
     if (pem.find(authority_key(certificate)) != std::string_view::npos)
       files_.authority_keys.insert(certificate);

@@ -89,6 +89,7 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
 
   const Files& files() const { return files_; }
   void set_files(Files files) { files_ = std::move(files); }
+  uint64_t imports() const { return imports_; }  // the calls of import_keys()
   const std::optional<OperatorFiles>& operator_files() const { return operator_files_; }
 
   OwnCertificate certificate() const override;
@@ -126,6 +127,7 @@ class SimulatedKeyring final : public Keyring, public SimulatedTls {
   std::optional<OperatorFiles> operator_files_;
   SimulatedSecret secret_;
   SimulatedCertificate issued_;  // by the node itself
+  uint64_t imports_ = 0;
 };
 
 }  // namespace ringkv::simulation
