@@ -1,10 +1,11 @@
 """Packs the data directories that an old release wrote, and unpacks them for today's programs."""
+import contextlib
 import subprocess
 import tarfile
 import unittest
 
-from old_release import VersionedCluster
-from processes import reserve_ports, wait_hints_drained, wait_until
+from old_release import NEW, VersionedCluster
+from processes import DONE, reserve_ports, wait_hints_drained, wait_until
 
 ANONYMOUSLY = ("unshare", "--map-root-user", "--uts", "sh", "-c", 'hostname ringkv-fixture && exec "$@"', "sh")
 
@@ -39,6 +40,19 @@ def pack(path, folders):
         for member in archive:
             contents = archive.extractfile(member).read() if member.isfile() else b""
             assert b"ringkv-test-" not in contents, f"{member.name} names the temporary directory"
+
+
+@contextlib.contextmanager
+def node_packed_into(path, ports):
+    """Yields a new node of today's release. Afterwards, it stops the node and packs its directory as "n1"."""
+    reserve_fixed_ports(ports)
+    cluster = AnonymousCluster([NEW], flags=("--partitions", "16"))
+    cluster.ports = ports
+    with cluster:
+        n1 = cluster["n1"]
+        yield n1
+        assert n1.end() == DONE, n1.err()
+        pack(path, {"n1": n1.data})
 
 
 def unpack(path, name, directory):

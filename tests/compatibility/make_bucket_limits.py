@@ -6,22 +6,14 @@ The file is committed. Run this only to add cases, and never to make a failing t
 """
 from backups import ctl
 from bucket_limits_test import ARCHIVE, PORTS
-from fixtures import AnonymousCluster, pack, reserve_fixed_ports
-from old_release import NEW
-from processes import DONE
+from fixtures import node_packed_into
 
 
 def main() -> None:
-    reserve_fixed_ports(PORTS)
-    cluster = AnonymousCluster([NEW], flags=("--partitions", "16"))
-    cluster.ports = PORTS
-    with cluster:
-        n1 = cluster["n1"]
+    with node_packed_into(ARCHIVE, PORTS) as n1:
         ctl(n1, "bucket", "create", "full", "--max-size", "5")
         ctl(n1, "bucket", "create", "roomy", "--max-size", "5TiB", "--conflict", "consistent", "--separator", "/")
         ctl(n1, "--bucket", "full", "put", "ada", "milk")
-        assert n1.end() == DONE, n1.err()
-        pack(ARCHIVE, {"n1": n1.data})
 
 
 if __name__ == "__main__":
