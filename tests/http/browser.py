@@ -1,15 +1,22 @@
 """Headless Chromium with one page, driven through browser.cjs. Set RINGKV_CHROMIUM if it is not on the PATH."""
+import argparse
 import json
 import os
 import pathlib
 import shutil
 import subprocess
+import sys
 import time
+import unittest
 
 from processes import ROOT, WAIT_S
 
+MARKUP = "<img src=x onerror=alert(1)>"  # A page must show it as text.
+
 
 class Browser:
+    screenshot_folder = None
+
     def __enter__(self):
         chromium = os.environ.get("RINGKV_CHROMIUM") or shutil.which("chromium")
         modules = ROOT / "build/javascript/node_modules"
@@ -65,6 +72,15 @@ class Browser:
             assert time.monotonic() < deadline, f"{selector} does not show {part!r} after {seconds} s, but {texts}"
             time.sleep(0.1)
 
+    def overflow(self):
+        """The pixels by which the page is wider than its window."""
+        return self.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
+
+    def screenshot(self, name):
+        """Saves a picture of the whole page, if the tests run with `--screenshots FOLDER`."""
+        if self.screenshot_folder:
+            self.page("screenshot", {"path": str(self.screenshot_folder / f"{name}.png"), "fullPage": True})
+
     def errors(self):
         """Errors and warnings on the browser's console, uncaught exceptions and dialogs since the page was opened."""
         return self.command("events")["errors"]
@@ -72,3 +88,12 @@ class Browser:
     def requests(self):
         """The method and the URL of each request since the page was opened."""
         return self.command("events")["requests"]
+
+
+def main_with_screenshots():
+    """Like unittest.main, but it also takes `--screenshots FOLDER`."""
+    parser = argparse.ArgumentParser(add_help=False)
+    parser.add_argument("--screenshots", type=pathlib.Path)
+    arguments, others = parser.parse_known_args()
+    Browser.screenshot_folder = arguments.screenshots
+    unittest.main(argv=[sys.argv[0], *others])

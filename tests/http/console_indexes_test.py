@@ -1,35 +1,24 @@
 """The console's list of indexes and its scans of one, in headless Chromium. It takes `--screenshots FOLDER`."""
-import argparse
 import json
-import pathlib
-import sys
 import unittest
 import urllib.parse
 
-from browser import Browser
+from browser import MARKUP, Browser, main_with_screenshots
 from console_documents import healthy_cluster
 from processes import DONE, Cluster, wait_joined, wait_until
 from support import request
 
-MARKUP = "<img src=x onerror=alert(1)>"
-OVERFLOW = "document.documentElement.scrollWidth - document.documentElement.clientWidth"
 KEYS = "#data-keys button"
 LABELS = "[...e.querySelectorAll('label')].filter(one => one.checkVisibility()).map(one => one.firstChild.textContent)"
 ISSUES = {f"issue/{number}": {"title": f"Issue {number}", "status": "open" if number % 2 else "closed",
                               "created": number, "owner": "ada" if number > 1 else ""} for number in range(120)}
 OPEN = [key for key, issue in ISSUES.items() if issue["status"] == "open"]
 
-screenshot_folder = None
 browser = Browser()
 
 
 def setUpModule():
     unittest.enterModuleContext(browser)
-
-
-def screenshot(name):
-    if screenshot_folder:
-        browser.page("screenshot", {"path": str(screenshot_folder / f"{name}.png"), "fullPage": True})
 
 
 def wait_for(selector, texts):
@@ -86,7 +75,7 @@ class OpenCluster(unittest.TestCase):
         fields, example = browser.texts("#indexes li:first-child p")
         self.assertEqual(fields, "Sorted by status and created:number")
         self.assertRegex(example, "draft.* is skipped, because .*created")
-        screenshot("indexes")
+        browser.screenshot("indexes")
         browser.page("press", "#indexes a", "Enter")
         browser.wait_for_text("#data-keys p", "status: closed · created: 0")
         self.assertEqual(browser.errors(), [])
@@ -104,8 +93,8 @@ class OpenCluster(unittest.TestCase):
         rows = member_rows("top")
         self.assertEqual(rows[:3] + rows[-1:], [["n10", "building, 99%", "12,000", "0"], ["n11", "not begun", "–", "–"],
                                                 ["n1", "ready", "12,000", "0"], ["and 3 more"]])
-        self.assertEqual(browser.evaluate(OVERFLOW), 0)
-        screenshot("building")
+        self.assertEqual(browser.overflow(), 0)
+        browser.screenshot("building")
 
         del documents["transfers"]
         browser.open(f"{self.node.url}/#/buckets", documents)
@@ -139,7 +128,7 @@ class OpenCluster(unittest.TestCase):
         self.assertEqual(browser.each("#data-index, #data-index-options .field", "e.value"),
                          ["by-age", "open", "", "", "7", "13", "Descending"])
         browser.page("setViewportSize", {"width": 1440, "height": 500})
-        screenshot("console-index")  # The manual has this picture.
+        browser.screenshot("console-index")  # The manual has this picture.
 
         browser.page("selectOption", "#data-index", "by-owner")
         enter(equal_1='""')
@@ -164,18 +153,18 @@ class OpenCluster(unittest.TestCase):
         enter(equal_2="", until="yesterday")
         self.assertRegex(browser.wait_for_text("#data-list-problem", "yesterday"), "created.* is a number")
         self.assertEqual(browser.texts(KEYS), [])
-        screenshot("wrong-bound")
+        browser.screenshot("wrong-bound")
         self.open_data(bucket="issues", index="toString")
         self.assertRegex(browser.wait_for_text("#data-list-problem", "no index"), "it has by-age.*by-owner")
 
     def test_fields_stay_text_and_keep_their_digits_and_fit_a_phone(self):
         self.open_data(width=360, bucket="odd", index="constructor")
         wait_for("#data-keys p", [rf"{MARKUP}: {MARKUP}\xe2\x80\xae · id: {2**63 + 1} · {'w' * 64}: true"])
-        self.assertEqual((browser.texts("main img"), browser.evaluate(OVERFLOW)), ([], 0))
-        screenshot("phone")
+        self.assertEqual((browser.texts("main img"), browser.overflow()), ([], 0))
+        browser.screenshot("phone")
         browser.page("click", "#navigation a[href='#/buckets']")
         browser.wait_for_text("#indexes p", f"Sorted by {MARKUP}")
-        self.assertEqual((browser.texts("main img"), browser.evaluate(OVERFLOW)), ([], 0))
+        self.assertEqual((browser.texts("main img"), browser.overflow()), ([], 0))
         self.assertEqual(browser.errors(), [])
 
 
@@ -201,7 +190,7 @@ class Tokens(unittest.TestCase):
         self.log_in("reader", "read:jobs", "/data")
         enter(index_name="by-state", equal_1="new")
         wait_for(KEYS, ["a"])
-        screenshot("reader")
+        browser.screenshot("reader")
         self.assertEqual(browser.errors(), [])  # The node has refused no request.
 
     def test_a_monitor_sees_the_progress_but_no_key_and_no_link(self):
@@ -212,8 +201,4 @@ class Tokens(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(add_help=False)
-    parser.add_argument("--screenshots", type=pathlib.Path)
-    options, rest = parser.parse_known_args()
-    screenshot_folder = options.screenshots
-    unittest.main(argv=[sys.argv[0], *rest])
+    main_with_screenshots()

@@ -2,13 +2,10 @@
 import unittest
 import urllib.parse
 
-from browser import Browser
+from browser import MARKUP, Browser
 from console_documents import healthy_cluster, split_into_sites
 from processes import Cluster, wait_joined, wait_until
 from support import request
-
-MARKUP = "<img src=x onerror=alert(1)>"
-OVERFLOW = "document.documentElement.scrollWidth - document.documentElement.clientWidth"
 
 
 class Pages(unittest.TestCase):
@@ -152,7 +149,7 @@ class Pages(unittest.TestCase):
                          ["siblings, local", "defaults", "≈ 1,200", "≈ 2.0 KiB", "0.4", "0", "–", "Change"])
         self.assertIn("No answer from n4.", self.browser.texts("#buckets-list p"))
         self.assertEqual(self.browser.texts("#bucket-kinds dt"), ["siblings", "lww", "consistent", "ordered", "local"])
-        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
+        self.assertEqual(self.browser.overflow(), 0)
         self.browser.page("click", "[data-bucket]")
         self.assertEqual(self.browser.each("[name=scope]", "e.checked"), [True])
         self.assertEqual(self.browser.each("#bucket-form", "e.scrollWidth - e.clientWidth"), [0])
@@ -174,7 +171,7 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.browser.texts("#node-disk dd")[:2], ["1.0 MiB", "1.0 GiB"])
         self.assertIn("its disk is nearly full", self.browser.texts("#node-disk p")[0])
         self.assertEqual(self.browser.texts("#node-page .chart strong"), ["1,179", "0", "250 µs", "1.5 ms"])
-        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
+        self.assertEqual(self.browser.overflow(), 0)
         self.assertEqual(self.browser.errors(), [])
 
     def test_a_node_that_stops_is_greyed_and_its_peers_see_it_down(self):
@@ -202,7 +199,7 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.browser.texts("#slow-list tbody tr:first-child td")[:5],
                          ["n2", "127.0.0.1 http", rf"get {MARKUP}\xff{'k' * 35}", "failing", "INVALID_ARGUMENT"])
         self.assertIn("failing01", self.browser.texts("#slow-buckets tr"))
-        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
+        self.assertEqual(self.browser.overflow(), 0)
         self.browser.page("press", "#slow-clients a", "Enter")
         self.browser.wait_for_text("#slow-filter", "Only 127.0.0.1")
         self.assertIn("failing", self.browser.texts("#slow-list td"))
@@ -220,7 +217,7 @@ class Pages(unittest.TestCase):
         figures = self.browser.texts("#node-process dd")
         self.assertRegex(" ".join(figures[:3]), r"^[\d.]+% [\d.]+ [MG]iB [\d.]+ (s|min)$")
         self.assertEqual(figures[3:], [other.address, other.peer, other.url.removeprefix("http://")])
-        self.assertEqual(self.browser.evaluate(OVERFLOW), 0)
+        self.assertEqual(self.browser.overflow(), 0)
 
     def test_a_name_that_is_no_member_gets_the_reason(self):
         self.open("/node/n9")

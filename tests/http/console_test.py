@@ -1,33 +1,23 @@
 """The console in headless Chromium. With `--screenshots FOLDER`, the tests save pictures of the page there."""
-import argparse
 import base64
 import json
-import pathlib
 import signal
-import sys
 import unittest
 
-from browser import Browser
+from browser import MARKUP, Browser, main_with_screenshots
 from console_documents import healthy_cluster, lose_rack, split_into_sites
 from processes import (LONG, ROOT, Cluster, Node, change, cut_sites, heal, load, transfers_held_back, wait_joined,
                        wait_until)
 from shown_text import SHOWN
 from support import request
 
-MARKUP = "<img src=x onerror=alert(1)>"
 SERVED_FILES = [path for path in (ROOT / "console").iterdir()
                 if path.suffix in (".html", ".css", ".js", ".svg") and path.name != "documents.js"]
-screenshot_folder = None
 browser = Browser()
 
 
 def setUpModule():
     unittest.enterModuleContext(browser)
-
-
-def screenshot(name):
-    if screenshot_folder:
-        browser.page("screenshot", {"path": str(screenshot_folder / f"{name}.png"), "fullPage": True})
 
 
 def member_names():
@@ -37,10 +27,6 @@ def member_names():
 def explain(key):
     browser.page("fill", "#explain-key", key)
     browser.press("Enter")
-
-
-def page_overflow():
-    return browser.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth")
 
 
 class RealCluster(unittest.TestCase):
@@ -78,11 +64,11 @@ class RealCluster(unittest.TestCase):
         self.assertEqual([(method, url) for method, url in browser.requests()
                           if method != "GET" or not url.startswith(self.node.url + "/")], [])
         self.assertEqual(browser.errors(), [])
-        screenshot("light")
+        browser.screenshot("light")
         light = browser.each("body", "getComputedStyle(e).backgroundColor")
         browser.page("emulateMedia", {"colorScheme": "dark"})
         self.assertNotEqual(browser.each("body", "getComputedStyle(e).backgroundColor"), light)
-        screenshot("dark")
+        browser.screenshot("dark")
 
     def test_markup_in_a_key_or_a_value_is_shown_as_text(self):
         self.node.kvctl("put", MARKUP, MARKUP)
@@ -157,8 +143,8 @@ class RealCluster(unittest.TestCase):
         self.open(width=360)
         explain("key7")
         browser.wait_for_text("#explanation .value", "xxx")
-        self.assertEqual(page_overflow(), 0)
-        screenshot("narrow")
+        self.assertEqual(browser.overflow(), 0)
+        browser.screenshot("narrow")
 
     def test_killed_nodes_are_shown_and_the_figures_grey_when_the_pages_own_node_stops(self):
         self.addCleanup(self.restart_all)
@@ -171,19 +157,19 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(browser.texts(".track.down"), ["n3"])
         load(self.node, ((f"key{i}", "x" * 500) for i in range(20)))
         browser.wait_for_text("h1", "n3 has been down for")
-        screenshot("node-down")
+        browser.screenshot("node-down")
 
         self.cluster["n2"].end(signal.SIGKILL)
         browser.wait_for_text("h1", "The cluster cannot serve")
         unavailable = len(request(self.node, "GET", "/v1/status").json["health"]["unavailable_partitions"])
         browser.wait_for_text("#ring-overlay text", f"{unavailable:,} unavailable")
         self.assertEqual(browser.errors(), [])
-        screenshot("unavailable")
+        browser.screenshot("unavailable")
 
         self.node.end()
         self.assertRegex(browser.wait_for_text("h1", "old"), r"^These figures are \d+ s old$")
         self.assertEqual(set(browser.each(".figures", "getComputedStyle(e).filter")), {"grayscale(1)"})
-        screenshot("stale")
+        browser.screenshot("stale")
 
         self.restart_all()
         browser.wait_for_text("h1", "nodes are up")
@@ -198,7 +184,7 @@ class RealCluster(unittest.TestCase):
         browser.wait_for_text("#members [data-member=n2]", "cut off")
         self.assertRegex(browser.wait_for_text("h1", "each other"), headline)
         self.assertEqual(browser.texts("#totals dd")[0], f"{len(self.cluster.nodes)} of {len(self.cluster.nodes)}")
-        screenshot("cut-link")
+        browser.screenshot("cut-link")
         browser.open(self.cluster["n3"].url)
         self.assertRegex(browser.wait_for_text("h1", "each other"), headline)
         self.assertEqual(browser.errors(), [])
@@ -219,7 +205,7 @@ class RealCluster(unittest.TestCase):
             browser.wait_for_text("#changes [aria-current]", "Planned")
             browser.wait_for_text("#changes tbody td", "n4")
             browser.wait_for_text("#ring-overlay text", "to be moved")
-            screenshot("planned")
+            browser.screenshot("planned")
             change(self.node)
             browser.wait_for_text("h1", "the ring is changing: n4 joins")
             self.assertEqual(browser.texts("#changes [aria-current]"), ["Copying"])
@@ -227,7 +213,7 @@ class RealCluster(unittest.TestCase):
             browser.wait_for_text("#ring-overlay text", f"{len(moving):,} moving")
             browser.wait_for_text("#members [data-member=n4]", "joining")
             browser.wait_for_text(".progress", "n1 → n4")
-            screenshot("join")
+            browser.screenshot("join")
         self.cluster["n4"].wait_ready()
         wait_joined(self.node)
         browser.wait_for_text("#changes", "No change is planned")
@@ -251,7 +237,7 @@ class RealSites(unittest.TestCase):
         browser.wait_for_text("#sites td", "unreachable")
         self.assertRegex(browser.wait_for_text("h1", "global buckets"), r"\. Site s1 still serves its local buckets$")
         self.assertEqual(browser.errors(), [])
-        screenshot("site-cut-off")
+        browser.screenshot("site-cut-off")
 
 
 class OneNode(unittest.TestCase):
@@ -284,7 +270,7 @@ class OneNode(unittest.TestCase):
         self.assertEqual(browser.texts("#ring-overlay text"), ["1", "partition"])
         self.assertEqual(browser.each("#sites", "e.checkVisibility()"), [False])
         self.assertEqual(browser.errors(), [])
-        screenshot("one-node")
+        browser.screenshot("one-node")
 
     def test_each_site_has_its_own_racks_and_first_owners(self):
         documents = healthy_cluster(6, 64)
@@ -300,9 +286,9 @@ class OneNode(unittest.TestCase):
                          [f"Partition 0, first owner n1 in eu and n2 in {MARKUP}"])
         self.assertEqual(browser.each("#ring .arcs", "e.getBBox().width > 150"), [True] * 6)
         self.assertEqual(browser.texts("main img"), [])
-        screenshot("sites")
+        browser.screenshot("sites")
         browser.page("setViewportSize", {"width": 360, "height": 700})
-        self.assertEqual(page_overflow(), 0)
+        self.assertEqual(browser.overflow(), 0)
         self.assertEqual(browser.errors(), [])
 
     def test_the_largest_ring_takes_one_path_for_each_member(self):
@@ -316,7 +302,7 @@ class OneNode(unittest.TestCase):
         self.assertLess(len(browser.each("*", "0")), 1200)
         self.assertEqual(browser.texts("#convergence .list td"), ["n2", "n1", "75 s"])
         self.assertEqual(browser.each(".lag-grid .warning", "e.title"), ["n2 lags 75 s behind n1"])
-        screenshot("large")
+        browser.screenshot("large")
 
         def colours():
             return len(set(browser.each("#ring .arcs", "getComputedStyle(e).fill")))
@@ -327,10 +313,10 @@ class OneNode(unittest.TestCase):
         browser.page("click", "[data-rack=r0]")
         browser.page("hover", "#members [data-member=n6]")
         self.assertEqual(browser.each(".track:not(.dimmed)", "e.dataset.member"), ["n6"])
-        screenshot("large-marked")
+        browser.screenshot("large-marked")
         self.assertIn(f"first owner of {documents['ring']['owners'].count('n6')}", browser.texts("#ring-overlay text"))
         browser.page("setViewportSize", {"width": 360, "height": 700})
-        self.assertEqual(page_overflow(), 0)
+        self.assertEqual(browser.overflow(), 0)
         self.assertEqual(browser.errors(), [])
 
     def test_a_large_cluster_shows_its_problems_first_and_expands_by_keyboard(self):
@@ -353,7 +339,7 @@ class OneNode(unittest.TestCase):
         self.assertIn("80 membersn416080.0 KiB40 s", browser.texts("#convergence .list tr"))
         self.assertEqual(browser.texts(".progress .spread")[0], "10 members → n110 of 40 · 1.0 MiB/s · 30 s left")
         self.assertEqual(len(browser.texts(".progress")), 8)
-        screenshot("rack-down")
+        browser.screenshot("rack-down")
 
         browser.page("focus", "[data-rack=r1]")
         browser.press("Enter")
@@ -361,12 +347,12 @@ class OneNode(unittest.TestCase):
         self.assertEqual(member_names()[3:6], ["n2", "n7", "n12"])
         self.assertEqual(len(member_names()), 23)
         browser.page("emulateMedia", {"colorScheme": "dark"})
-        screenshot("rack-expanded")
+        browser.screenshot("rack-expanded")
         browser.press("Space")
         self.assertEqual(len(member_names()), 4)
         browser.page("setViewportSize", {"width": 360, "height": 700})
-        self.assertEqual(page_overflow(), 0)
-        screenshot("rack-down-narrow")
+        self.assertEqual(browser.overflow(), 0)
+        browser.screenshot("rack-down-narrow")
         self.assertEqual(browser.errors(), [])
 
     def test_a_large_cluster_is_asked_for_details_only_when_they_are_old_or_a_member_changes(self):
@@ -400,7 +386,7 @@ class OneNode(unittest.TestCase):
         self.assertEqual(member_names(), ["n1", "n3", "n2", "n4"])
         browser.page("click", "[data-column=Keys]")
         self.assertEqual(member_names(), ["n4", "n2", "n1", "n3"])
-        screenshot("few-partitions")
+        browser.screenshot("few-partitions")
 
     def test_the_page_says_which_documents_it_lacks(self):
         self.assertEqual(self.show({}), "This node has not reported on the cluster yet")
@@ -453,8 +439,4 @@ class OneNode(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(add_help=False)
-    parser.add_argument("--screenshots", type=pathlib.Path)
-    arguments, others = parser.parse_known_args()
-    screenshot_folder = arguments.screenshots
-    unittest.main(argv=[sys.argv[0], *others])
+    main_with_screenshots()
