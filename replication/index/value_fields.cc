@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/json_scalar_reader.h"
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/index/terms.h"
@@ -19,22 +20,11 @@ auto* find_value_field(Fields& fields, std::string_view name) {
 }
 
 // nlohmann's SAX parser calls these functions. It doesn't recurse, so any depth is safe.
-class TopLevelFieldReader {
+class TopLevelFieldReader : public JsonScalarReader<TopLevelFieldReader> {
  public:
   explicit TopLevelFieldReader(std::vector<ValueFields::Field>& fields) : fields_(fields) {}
 
   bool null() { return take_fault("is null"); }
-  bool boolean(bool value) { return take_text(value ? "true" : "false"); }
-  bool number_integer(int64_t value) { return take_text(std::to_string(value)); }
-  bool number_unsigned(uint64_t value) { return take_text(std::to_string(value)); }
-  // The parser puts the decimal point of the process's locale into the spelling.
-  bool number_float(double /*value*/, std::string spelling) {
-    const size_t point = spelling.find_first_not_of("0123456789eE+-");
-    if (point != std::string::npos) spelling[point] = '.';
-    return take_text(spelling);
-  }
-  bool string(const std::string& value) { return take_text(value); }
-  static bool binary(const nlohmann::json::binary_t& /*value*/) { return false; }
 
   bool start_object(size_t /*elements*/) {
     take_fault("is an object");
@@ -57,6 +47,8 @@ class TopLevelFieldReader {
   bool has_huge_number() const { return has_huge_number_; }
 
  private:
+  friend JsonScalarReader<TopLevelFieldReader>;
+
   // These two end the parse if the value is outside of any object.
   bool take_text(std::string_view text) {
     if (next_ != nullptr) next_->text = text.substr(0, kIndexedValueBytesMax + 1);

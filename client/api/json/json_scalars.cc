@@ -1,32 +1,26 @@
 #include "client/api/json/json_scalars.h"
 
-#include <cstdint>
 #include <nlohmann/json.hpp>
 #include <utility>
+
+#include "base/json_scalar_reader.h"
 
 namespace ringkv {
 namespace {
 
-// nlohmann's SAX parser calls these functions. Unlike its tree of values, it keeps the spelling of a number.
-class ScalarArrayReader {
+// nlohmann's SAX parser calls these functions.
+class ScalarArrayReader : public JsonScalarReader<ScalarArrayReader> {
  public:
   explicit ScalarArrayReader(std::vector<std::string>& values) : values_(values) {}
 
   bool start_array(size_t /*elements*/) { return !std::exchange(is_in_array_, true); }
   static bool end_array() { return true; }
-  bool string(const std::string& value) { return take(value); }
-  bool boolean(bool value) { return take(value ? "true" : "false"); }
-  bool number_integer(int64_t value) { return take(std::to_string(value)); }
-  bool number_unsigned(uint64_t value) { return take(std::to_string(value)); }
-  // The parser puts the decimal point of the process's locale into the spelling.
-  bool number_float(double /*value*/, std::string spelling) {
-    const size_t point = spelling.find_first_not_of("0123456789eE+-");
-    if (point != std::string::npos) spelling[point] = '.';
-    return take(std::move(spelling));
+  bool take_text(std::string_view text) {
+    values_.emplace_back(text);
+    return is_in_array_;
   }
 
   static bool null() { return false; }
-  static bool binary(const nlohmann::json::binary_t& /*value*/) { return false; }
   static bool start_object(size_t /*elements*/) { return false; }
   static bool key(const std::string& /*name*/) { return false; }
   static bool end_object() { return false; }
@@ -36,11 +30,6 @@ class ScalarArrayReader {
   }
 
  private:
-  bool take(std::string value) {
-    values_.push_back(std::move(value));
-    return is_in_array_;
-  }
-
   std::vector<std::string>& values_;
   bool is_in_array_ = false;
 };

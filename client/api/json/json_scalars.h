@@ -8,7 +8,7 @@
 
 namespace ringkv {
 
-// Returns nothing unless `json` is an array of strings, numbers and booleans. A number keeps its spelling.
+// Returns nothing unless `json` is an array of strings, numbers and booleans.
 std::optional<std::vector<std::string>> texts_of_json_array(std::string_view json);
 
 }  // namespace ringkv
