@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -27,7 +28,7 @@ class NodeFixture {
         Environment{clock, transport, executor, random, log,
                     [this](OpenMode mode) {
                       ++openings;
-                      return open_memory(disk, mode);
+                      return open_engine(mode);
                     }},
         Node::Settings{
             .identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
@@ -104,6 +105,9 @@ class NodeFixture {
   };
 
   MemoryDisk disk;
+  std::function<Result<OpenedEngine>(OpenMode)> open_engine = [this](OpenMode mode) {
+    return open_memory(disk, mode);
+  };
   StillClock clock;
   LocalReader local_reader{clock};
   FakeTransport transport;
