@@ -1,9 +1,8 @@
 // These formats are stored:
 //
 //   text    its bytes, with 00 FF for each zero byte, and then 00 01
-//   number  the nearest double in 8 bytes, and the rest of an integer plus 0x8000 in 2 bytes, both
-//   big-endian.
-//           A negative double has all its bits inverted, and any other has its sign bit set.
+//   number  the nearest double in 8 bytes, and the rest of an integer plus 0x8000 in 2 bytes. Both are
+//           big-endian. A negative double has all its bits inverted, and any other has its sign bit set.
 #include "replication/index/terms.h"
 
 #include <bit>
