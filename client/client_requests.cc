@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/check.h"
 #include "base/limits.h"
 #include "base/requests/admin_requests.h"
 #include "base/requests/security_requests.h"

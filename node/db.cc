@@ -2,7 +2,6 @@
 #include "ringkv/db.h"
 
 #include <atomic>
-#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>

@@ -30,6 +30,8 @@ std::string drawn_ring_secret() {
   return secret;
 }
 
+bool is_wildcard_host(std::string_view host) { return host == "0.0.0.0" || host == "::"; }
+
 Identity drawn_identity(const Options& options, Random& random) {
   return {.node = NodeId{random.next()},
           .disk = DiskId{random.next()},
@@ -212,7 +214,7 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   }
   const Result<HostPort> address = host_port_from(listening);
   if (!address.ok()) return address.status();
-  if (address->host == "0.0.0.0" || address->host == "::") {
+  if (is_wildcard_host(address->host)) {
     return invalid_argument(cat(listening, " listens on every address of this machine: add --advertise-",
                                 flag, " HOST:PORT to say which one others should connect to"));
   }
@@ -225,12 +227,12 @@ Result<Address> advertised_resp(const Options& options, const Address& listening
     return advertised("resp", listening, options.advertised_resp_address);
   Result<HostPort> address = host_port_from(listening);
   if (!address.ok()) return address.status();
-  const bool is_wildcard = address->host == "0.0.0.0" || address->host == "::";
   // The client port listens on loopback by default, which other machines can't reach.
   const bool is_local = options.advertised_client_address.empty() &&
                         (client.starts_with("127.") || client.starts_with("[::1]"));
   const Address& other = client.empty() || (is_local && !peer.empty()) ? peer : client;
-  const Result<HostPort> named = host_port_from(is_wildcard ? other : options.resp_address);
+  const Result<HostPort> named =
+      host_port_from(is_wildcard_host(address->host) ? other : options.resp_address);
   address->host = named.ok() ? named->host : "localhost";
   return address->to_text();
 }

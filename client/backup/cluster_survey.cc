@@ -1,6 +1,5 @@
 #include "client/backup/cluster_survey.h"
 
-#include <algorithm>
 #include <bit>
 #include <chrono>
 #include <map>

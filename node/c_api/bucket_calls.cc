@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/text.h"
 #include "node/c_api/errors.h"
 #include "node/c_api/settings.h"
 #include "node/c_api/store_handle.h"

@@ -4,7 +4,6 @@
 #include <string_view>
 #include <type_traits>
 #include <variant>
-#include <vector>
 
 #include "base/requests/admin_requests.h"
 #include "base/requests/atomic_codec.h"

@@ -3,7 +3,6 @@
 // exact totals of the leaves.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <limits>

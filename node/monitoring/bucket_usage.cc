@@ -6,7 +6,6 @@
 #include <memory>
 #include <string_view>
 #include <utility>
-#include <variant>
 
 #include "base/text.h"
 #include "client/api/json/json_document.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <string_view>
 
 #include "base/ring/stored_bucket.h"
 #include "storage/merkle/leaf_sums.h"

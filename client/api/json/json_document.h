@@ -5,8 +5,6 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "util/utf8.h"
-
 namespace ringkv {
 
 using Json = nlohmann::ordered_json;

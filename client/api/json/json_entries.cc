@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "client/api/json/json_document.h"
 #include "ringkv/json.h"
+#include "util/utf8.h"
 
 namespace ringkv {
 

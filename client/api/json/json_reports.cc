@@ -9,6 +9,7 @@
 #include "client/api/json/json_document.h"
 #include "ringkv/json.h"
 #include "ringkv/text.h"
+#include "util/utf8.h"
 
 namespace ringkv {
 namespace {

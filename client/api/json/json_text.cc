@@ -10,6 +10,7 @@
 #include "ringkv/text.h"
 #include "ringkv/token.h"
 #include "ringkv/whole_keys.h"
+#include "util/utf8.h"
 
 namespace ringkv {
 namespace {

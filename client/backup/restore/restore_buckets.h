@@ -1,7 +1,6 @@
 // Decides what a restore must do about the buckets of its target.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>

@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "base/ring/token.h"
 #include "node/doors/present_ring.h"

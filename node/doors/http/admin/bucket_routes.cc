@@ -5,7 +5,6 @@
 #include <limits>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "base/requests/admin_requests.h"

@@ -1,7 +1,5 @@
 #include "node/doors/http/admin/site_routes.h"
 
-#include <string>
-
 #include "base/requests/admin_requests.h"
 #include "client/api/json/json_document.h"
 #include "node/doors/http/admin/admin_body.h"

@@ -5,8 +5,6 @@
 // on the node that received them.
 #pragma once
 
-#include <string>
-
 #include "node/doors/resp/resp_command.h"
 #include "node/doors/resp/resp_session.h"
 #include "node/doors/resp/scripts/key_calls.h"
