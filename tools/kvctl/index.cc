@@ -41,7 +41,7 @@ Result<IndexOfAll> defined_index(Session& session, const std::string& bucket, co
   for (const IndexOfAll& index : *indexes) {
     if (index.name == name) return index;
   }
-  return invalid_argument("there is no " + index_label(bucket, name) + "; see `kvctl index list`");
+  return invalid_argument("there is no " + index_in_words(bucket, name) + "; see `kvctl index list`");
 }
 
 Asked<TransferReport> ask_for_builds(Session& session, const std::vector<MemberInfo>& members) {
@@ -95,7 +95,7 @@ bool report_build(const IndexBuild& build) {
       complain(member.name + " has paused its build: " + member.paused);
     }
   }
-  const std::string label = index_label(build.index.bucket, build.index.name);
+  const std::string label = index_in_words(build.index.bucket, build.index.name);
   if (!ready.empty()) complain(label + " is ready on " + short_list(ready));
   if (!building.empty()) {
     complain("the time is up, and the build continues in the background on " + short_list(building) +

@@ -43,21 +43,22 @@ void pass_with_user(SimulatedRing& ring, Duration duration) {
   ring.user_load()->stop();
 }
 
-void end_backups(SimulatedRing& ring, Mode mode) {
-  BackupRun& backups = *ring.registers()->backups();
-  const auto pass = [&ring](Duration duration) {
+auto pass_until_violation(SimulatedRing& ring) {
+  return [&ring](Duration duration) {
     ring.pass(duration);
     return !ring.violation();
   };
+}
+
+void end_backups(SimulatedRing& ring, Mode mode) {
+  BackupRun& backups = *ring.registers()->backups();
+  const auto pass = pass_until_violation(ring);
   if (mode == Mode::kSafety && ring.gone().empty()) ring.note(backups.demand_backup(pass));
   ring.note(backups.outlast_pins(pass));
 }
 
 void end_indexes(SimulatedRing& ring) {
-  const auto pass = [&ring](Duration duration) {
-    ring.pass(duration);
-    return !ring.violation();
-  };
+  const auto pass = pass_until_violation(ring);
   if (ring.gone().empty()) ring.indexes()->demand_scans(pass);
   for (const auto& node : ring.nodes()) {
     if (!ring.violation() && ring.is_there(*node)) ring.indexes()->demand_entries(*node, pass);

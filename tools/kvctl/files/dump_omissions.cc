@@ -9,10 +9,6 @@
 namespace ringkv::tools {
 namespace {
 
-std::string bucket_label(const std::string& name) {
-  return name.empty() ? "the default bucket" : "bucket " + display_key(name);
-}
-
 // The settings that differ from the defaults, as flags of `kvctl bucket create`.
 std::string bucket_flags(const BucketInfo& bucket) {
   std::string flags;
@@ -32,13 +28,13 @@ std::vector<std::string> dump_omissions(const std::vector<BucketInfo>& buckets, 
   std::string others;
   for (const BucketInfo& bucket : buckets) {
     if (bucket.name != dumped) {
-      others += (others.empty() ? "" : ", ") + bucket_label(bucket.name);
+      others += (others.empty() ? "" : ", ") + bucket_in_words(bucket.name);
       continue;
     }
     if (const std::string flags = bucket_flags(bucket); !flags.empty())
-      warnings.push_back("this dump leaves out the settings of " + bucket_label(dumped) + ":" + flags);
+      warnings.push_back("this dump leaves out the settings of " + bucket_in_words(dumped) + ":" + flags);
     for (const auto& [name, fields] : bucket.indexes) {
-      warnings.push_back("this dump leaves out " + index_label(dumped, name) + ":");
+      warnings.push_back("this dump leaves out " + index_in_words(dumped, name) + ":");
       for (const std::string& field : fields) warnings.back() += " --field " + display_key(field);
     }
   }

@@ -45,9 +45,12 @@ IndexOfAll with_members(IndexOfAll index, const Asked<TransferReport>& asked) {
   return index;
 }
 
-std::string index_label(const std::string& bucket, const std::string& name) {
-  return "index " + display_key(name) + " of " +
-         (bucket.empty() ? "the default bucket" : "bucket " + display_key(bucket));
+std::string bucket_in_words(const std::string& bucket) {
+  return bucket.empty() ? "the default bucket" : "bucket " + display_key(bucket);
+}
+
+std::string index_in_words(const std::string& bucket, const std::string& name) {
+  return "index " + display_key(name) + " of " + bucket_in_words(bucket);
 }
 
 std::string skipped_keys_warning(const IndexOfAll& index) {
@@ -76,7 +79,7 @@ std::string indexes_text(const std::vector<IndexOfAll>& indexes) {
                       std::to_string(member.progress.skipped)});
     }
     if (const IndexOfAll::Member* most = member_with_most_skipped(index)) {
-      notes += "In " + index_label(index.bucket, index.name) + ", " +
+      notes += "In " + index_in_words(index.bucket, index.name) + ", " +
                for_standard_output(most->progress.skipped_example) + ".\n";
     }
   }

@@ -25,8 +25,10 @@ struct IndexOfAll {
 // Fills in the members. One that hasn't heard of the index yet counts as at the start of its build.
 IndexOfAll with_members(IndexOfAll index, const Asked<TransferReport>& asked);
 
+// "bucket 'issues'" or "the default bucket"
+std::string bucket_in_words(const std::string& bucket);
 // "index 'by-age' of bucket 'issues'"
-std::string index_label(const std::string& bucket, const std::string& name);
+std::string index_in_words(const std::string& bucket, const std::string& name);
 // Returns an empty text unless the index skips more than half of the keys.
 std::string skipped_keys_warning(const IndexOfAll& index);
 
