@@ -57,8 +57,8 @@ void KeyKeeper::on_ring() {
     audit_({.who = "the cluster", .action = "remove-member", .target = before.name, .outcome = "ok"});
   }
   follows_ring_ = ring().security.authorities.empty();
-  looks_at_ = fetches_at_ = {};
-  round_pause_ = {};
+  looks_at_ = {};
+  members_up_ = 0;
 }
 
 void KeyKeeper::on_tick(Time now) {
@@ -69,8 +69,7 @@ void KeyKeeper::on_tick(Time now) {
     follows_ring_ = status.ok();
     report(status);
   }
-  if (follows_ring_ && !fetching_ && now >= fetches_at_ && shares_ca_keys(ring()) &&
-      !has_all_ca_keys(keyring_, ring().security))
+  if (follows_ring_ && !fetching_ && shares_ca_keys(ring()) && !has_all_ca_keys(keyring_, ring().security))
     fetch_ca_keys(now);
   remove_void_join_token();
   record_renewal(now);
@@ -82,9 +81,17 @@ void KeyKeeper::report(const Status& status) {
 }
 
 // The members are asked in turn, because only some may have a new key yet. The pause after each round
-// doubles, because nobody has the key if its only holder was lost.
+// doubles, because nobody has the key if its only holder was lost. A member that returns may be that holder.
 void KeyKeeper::fetch_ca_keys(Time now) {
   const std::vector<Member>& members = ring().members;
+  const std::ptrdiff_t up = std::count_if(members.begin(), members.end(), [this](const Member& one) {
+    return one.node == member_.self() || member_.is_up(one.node);
+  });
+  if (up > std::exchange(members_up_, up)) {
+    fetches_at_ = {};
+    round_pause_ = {};
+  }
+  if (now < fetches_at_) return;
   for (size_t tried = 0; tried < members.size(); ++tried) {
     const Member& other = members[next_asked_++ % members.size()];
     if (next_asked_ % members.size() == 0) {

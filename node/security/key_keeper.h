@@ -58,6 +58,7 @@ class KeyKeeper {
   Time looks_at_{};
   Time fetches_at_{};
   Duration round_pause_{};
+  std::ptrdiff_t members_up_ = 0;  // at the last look for keys; a new ring sets it to 0
   Time renews_at_{};
 };
 

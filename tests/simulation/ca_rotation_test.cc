@@ -120,7 +120,7 @@ TEST_F(CaKeys, ThatNobodyHasAreAskedForSeldomAndArriveWhenTheirHolderReturns) {
   EXPECT_LE(answers, 7U);
 
   ASSERT_EQ(start(1), Status());
-  EXPECT_TRUE(pass_until([this] { return has_ca_keys(2) && has_ca_keys(3); }, std::chrono::seconds(25)));
+  EXPECT_TRUE(pass_until([this] { return has_ca_keys(2) && has_ca_keys(3); }, std::chrono::seconds(3)));
 }
 
 TEST_F(CaKeys, AFinishedRotationVoidsTheJoinTokens) {
