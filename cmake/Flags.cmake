@@ -72,6 +72,8 @@ if(RINGKV_SANITIZE)
   add_compile_options(-fsanitize=${RINGKV_SANITIZE} -fno-sanitize-recover=all)
   string(REPLACE ",fuzzer-no-link" "" link_sanitizers "${RINGKV_SANITIZE}")
   add_link_options(-fsanitize=${link_sanitizers})
+  # The undefined-behaviour checks add millions of pointers, which a position-independent program relocates at each start.
+  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     # GCC 12 says these of right code that a sanitizer has rewritten; release builds keep them. -Wtsan is about fences
     # that Asio doesn't need for order.

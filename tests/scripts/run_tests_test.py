@@ -85,6 +85,16 @@ class RunTests(unittest.TestCase):
         self.assert_ends_with("11 passed, 0 failed", "cluster", "cluster.soak")
         self.assert_ends_with("10 passed, 0 failed", "cluster.so")
 
+    def test_a_sanitizer_leaves_out_slow_suites_and_names_them(self):
+        self.add_suite("cluster.one", "print('ok')")
+        self.add_suite("cluster.converge", "print('[  PASSED  ] 10 tests.')")
+        self.add_suite("gossip", "print('[  PASSED  ] 100 tests.')")
+        self.assertIn("only by name: cluster.converge\n",
+                      self.assert_ends_with("101 passed, 0 failed", "--all", "--sanitizer", "address"))
+        self.assertIn("only by name: cluster.converge gossip\n",
+                      self.assert_ends_with("1 passed, 0 failed", "--sanitizer", "thread"))
+        self.assert_ends_with("110 passed, 0 failed", "--sanitizer", "thread", "cluster.converge", "gossip")
+
     def test_a_suite_learns_whether_to_repeat(self):
         self.add_suite("base", "import os; print('[  PASSED  ]', 2 if os.environ['TEST_ONCE'] else 30, 'tests.')")
         self.assert_ends_with("2 passed, 0 failed")

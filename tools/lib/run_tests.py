@@ -28,6 +28,9 @@ REPETITION = {
     "benchmarks": ("instructions",),
     "soaks": ("cluster.soak", "cluster.flapping"),
 }
+# A build with a sanitizer leaves these suites out, unless they are asked for by name.
+SLOW_WITH_SANITIZER = re.compile(r"layering|ringlab|planted|simulation_plants|scripts\..*|http\.console.*"
+                                 r"|cluster\.(cluster|converge|identity|soak)")
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
@@ -125,11 +128,16 @@ def list_suites(build: Path, prefixes: Sequence[str]) -> list[str]:
     return [name for name in names if not prefixes or name.startswith(tuple(prefixes))]
 
 
-def left_out_of(suites: Sequence[str], prefixes: Sequence[str]) -> set[str]:
-    """A prefix asks for a suite of REPETITION if it is that suite's name, or if it matches no ordinary suite."""
-    repeating = {name for names in REPETITION.values() for name in names}.intersection(suites)
-    asked = tuple(prefix for prefix in prefixes if all(name in repeating for name in suites if name.startswith(prefix)))
-    return {name for name in repeating if name not in prefixes and not name.startswith(asked)}
+def not_asked_for(optional: set[str], suites: Sequence[str], prefixes: Sequence[str]) -> set[str]:
+    """A prefix asks for an optional suite if it is that suite's name, or if it matches no other kind of suite."""
+    asked = tuple(prefix for prefix in prefixes if all(name in optional for name in suites if name.startswith(prefix)))
+    return {name for name in optional.intersection(suites) if name not in prefixes and not name.startswith(asked)}
+
+
+def needless_with(sanitizer: str, suites: Sequence[str]) -> set[str]:
+    """The code under test in a deterministic suite has only one thread."""
+    return {name for name in suites
+            if SLOW_WITH_SANITIZER.fullmatch(name) or (sanitizer == "thread" and DETERMINISTIC.fullmatch(name))}
 
 
 def show_left_out(left_out: set[str]) -> None:
@@ -171,14 +179,14 @@ def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequen
     return tally
 
 
-def run_all(build: Path, suites: Sequence[str], overlap: bool) -> Tally:
+def run_all(build: Path, suites: Sequence[str], overlap: bool, real_time_slots: int) -> Tally:
     def deterministic_group() -> Tally:
         return run_suites(build / "ctest-deterministic", [name for name in suites if DETERMINISTIC.fullmatch(name)],
                           CORES, LOW_PRIORITY)
 
     def real_time_group() -> Tally:
         return run_suites(build / "ctest-real-time", [name for name in suites if not DETERMINISTIC.fullmatch(name)],
-                          REAL_TIME_SLOTS if overlap else 1)
+                          real_time_slots if overlap else 1)
 
     total = Tally()
     with concurrent.futures.ThreadPoolExecutor(2 if overlap else 1) as pool:
@@ -193,6 +201,7 @@ def main() -> int:
     parser.add_argument("names", nargs="*", help="run only the suites whose names begin with one of these")
     parser.add_argument("--serial", action="store_true", help="give each real-time suite the whole machine")
     parser.add_argument("--all", action="store_true", help="also run further seeds, and the suites that only repeat")
+    parser.add_argument("--sanitizer", choices=("address", "thread"), help="leave out what is too slow with it")
     arguments = parser.parse_intermixed_args()
 
     build = arguments.build.resolve()
@@ -203,19 +212,24 @@ def main() -> int:
               file=sys.stderr)
         return 2
 
-    left_out = set() if arguments.all else left_out_of(suites, arguments.names)
+    repeating = set() if arguments.all else {name for names in REPETITION.values() for name in names}
+    slow = needless_with(arguments.sanitizer, suites) if arguments.sanitizer else set()
+    left_out = not_asked_for(repeating | slow, suites, arguments.names)
     suites = [name for name in suites if name not in left_out]
     os.environ["TEST_ONCE"] = "" if arguments.all else "yes"
     print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
-    tally = run_all(build, suites, overlap=not arguments.serial)
+    tally = run_all(build, suites, overlap=not arguments.serial,
+                    real_time_slots=CORES if arguments.sanitizer else REAL_TIME_SLOTS)
     for suite in sorted(tally.skipped_suites):
         print("skipped:", suite)
     for name in tally.failed:
         print("failed:", name)
     if tally.skipped:
         print(f"{tally.skipped} skipped")
+    if left_out & slow:
+        print("With this sanitizer, these suites run only by name:", *sorted(left_out & slow))
     if not arguments.all:
-        show_left_out(left_out)
+        show_left_out(left_out - slow)
     print(f"{tally.passed} passed, {len(tally.failed)} failed")
     return 1 if tally.failed else 0
 
