@@ -1,4 +1,4 @@
-# Measures every figure of docs/performance.md, in about seven minutes. A missed target does not fail the demo.
+# Measures most figures of docs/performance.md, in about seven minutes. A missed target does not fail the demo.
 #   idle      the memory and CPU time of an idle node
 #   systems   the table of `kvbench --compare`
 #   single    one request at a time, against the bare limit
