@@ -80,6 +80,14 @@ class Layouts(FileCase):
         self.assertRegex(self.said, r"warning: an object without a value field is stored whole.*\(line 2\)")
         self.assert_unreadable("a.jsonl", '{"key":1,"valeu":"v"}', "--value-field or --whole-line")
 
+    def test_text_behind_a_zero_byte_is_not_dropped_in_silence(self):
+        first, last = '{"key":"a","value":"1"}', '{"key":"c","value":"3"}'
+        for line in ('{"key":"b","value":"2"}\0{"key":"d","value":"4"}', "{} \0[{"):
+            with self.subTest(line=line):
+                self.assertEqual(self.load("a.jsonl", f"{line}\n{first}\n", code=WRONG_USE), {"a": "1"})
+                self.assert_said("a.jsonl: line 1: ", "a zero byte and more text", "1 stored, 1 refused")
+        self.assertEqual(self.load("a.jsonl", f"{first}\0\n{last}\0\0"), {"a": "1", "c": "3"})
+
     def test_a_broken_object_takes_no_good_one_with_it(self):
         first, last = '{"key":"a","value":"1"}', '{"key":"c","value":"3"}'
         for broken in ('{"key":"b","value":"2', '{"key":"b","value":', '{"key":"b","value":[1,', "{", "[INFO] x",

@@ -96,6 +96,12 @@ class Headers(FileCase):
         self.assertEqual(self.load("a.csv", "ann,milk\nbob,tea\n", "--no-header"), {"ann": "milk", "bob": "tea"})
         self.assertEqual(self.load("a.csv", "town,2025\na,1\nb,2\n", "--header"), AB)
 
+    def test_a_table_within_a_cell_does_not_choose_the_delimiter(self):
+        for outer, inner in ((",", "\t"), (",", ";"), (";", "\t"), ("\t", ",")):
+            with self.subTest(outer=outer, inner=inner):
+                table = "report\nkey,value\nx,1\ny,2\nz,3\n".replace(",", inner)
+                self.assertEqual(self.load("a.csv", f'key{outer}value\na{outer}"{table}"\n'), {"a": table})
+
     def test_a_repeated_header_is_not_a_key(self):
         for header, again in (("key,value", "key,value"), ("id,n", "\ufeffID,N"), ('"id","n"', '\ufeff"id","n"')):
             with self.subTest(again):

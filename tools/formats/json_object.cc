@@ -106,6 +106,9 @@ Result<JsonObject> JsonObject::parse(std::string_view text) {
     if (!is_utf8(text)) return invalid_argument(kNotUtf8);
     return invalid_argument("isn't a JSON object: " + check.error);
   }
+  // The parser takes a zero byte for the end of the text. More zero bytes are only padding.
+  if (text.find_first_not_of('\0', text.find('\0')) != std::string_view::npos)
+    return invalid_argument("isn't a JSON object: a zero byte and more text follow its end");
   const Result<std::vector<std::string_view>> parts = json_parts(text);
   if (!parts.ok()) return parts.status();
   JsonObject object;

@@ -49,11 +49,12 @@ bool names_columns(const TableRow& one, const ReadOptions& options) {
   return has_column(one, "key") || (has_column(one, "value") && column_keyword(one.cells[0]) != "value");
 }
 
-// The best delimiter reveals a known header. Otherwise it gives most rows the width of the first row that it
-// cuts at all. On a tie the comma loses, because cells hold commas more often than tabs or semicolons.
+// The best delimiter reveals a known header. One in the first row counts most, because a later one may be
+// part of a quoted cell. Otherwise the best delimiter gives most rows the width of the first row that it cuts
+// at all. On a tie the comma loses, because cells hold commas more often than tabs or semicolons.
 char likeliest_delimiter(std::string_view head, bool is_cut, char likely, const ReadOptions& options) {
   char best = likely;
-  std::tuple<bool, size_t, size_t> best_score;
+  std::tuple<bool, bool, size_t, size_t> best_score;
   for (const char delimiter : {'\t', ';', ','}) {
     const std::vector<TableRow> rows = sample_rows(head, is_cut, delimiter, 0);
     const auto first =
@@ -64,7 +65,8 @@ char likeliest_delimiter(std::string_view head, bool is_cut, char likely, const 
       return one.cells.size() == width && one.row.fault.ok();
     });
     if (delimiter == '\t' && likely == '\t' && 2 * static_cast<size_t>(alike) > rows.size()) return delimiter;
-    const std::tuple score(names_columns(*first, options), static_cast<size_t>(alike), width);
+    const std::tuple score(names_columns(rows.front(), options), names_columns(*first, options),
+                           static_cast<size_t>(alike), width);
     if (score <= best_score) continue;
     best_score = score;
     best = delimiter;
