@@ -13,7 +13,7 @@ foreach(test IN LISTS cluster_tests)
 endforeach()
 # With --long these go on for longer.
 set_tests_properties(cluster.soak PROPERTIES TIMEOUT 5400)
-set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.flapping cluster.fleet
+set_tests_properties(cluster.joining cluster.leaving cluster.replacing cluster.flapping cluster.fleet cluster.disk
   PROPERTIES TIMEOUT 1500)
 
 # tools/test runs these suites side by side, with two slots for each core (tools/lib/run_tests.py). A suite that mostly
