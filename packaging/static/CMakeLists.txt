@@ -8,20 +8,25 @@ target_compile_definitions(ringkv_static_support PRIVATE SPDLOG_COMPILED_LIB SPD
 set_target_properties(ringkv_static_support PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
 
 # These are names and not imported targets, because the targets would bring their shared libraries.
-set(archives rocksdb gflags snappy bz2 lz4 zstd protobuf ssl crypto z)
-list(TRANSFORM archives PREPEND -l)
+set(archives -lprotobuf -lssl -lcrypto -lz)
 if(RINGKV_LUA)
   list(APPEND archives -llua5.1)
 endif()
+# Static constructors would keep most of RocksDB in a program that never calls it. So only kvnode gets these archives,
+# and the other programs need the preset dist, in which the linker can drop the code that refers to them.
+set(node_archives -lrocksdb -lgflags -lsnappy -lbz2 -llz4 -lzstd)
 
-# ringkv_static_program(NAME [LIBRARY …]): the LIBRARYs are those that only this program needs.
+# ringkv_static_program(NAME [LIBRARY …] [ARCHIVES ARCHIVE …]): only this program needs the LIBRARYs. Its part of
+# libringkv needs the ARCHIVEs.
 function(ringkv_static_program name)
+  cmake_parse_arguments(OWN "" "" ARCHIVES ${ARGN})
   set(target ${name}_static)
   add_executable(${target} $<TARGET_OBJECTS:${name}> $<TARGET_OBJECTS:ringkv_static_support>)
   set_target_properties(${target} PROPERTIES
     OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/static LINKER_LANGUAGE CXX)
   target_link_libraries(${target} PRIVATE
-    $<TARGET_FILE:ringkv_${name}> ${ARGN} $<TARGET_FILE:ringkv_command_line> $<TARGET_FILE:ringkv> ${archives})
+    $<TARGET_FILE:ringkv_${name}> ${OWN_UNPARSED_ARGUMENTS} $<TARGET_FILE:ringkv_command_line> $<TARGET_FILE:ringkv>
+    ${OWN_ARCHIVES} ${archives})
   add_dependencies(${target} ${name})
   # tools/release reads the list of inputs to find the licences.
   # lld would link glibc's mallopt in spite of --wrap, and with it a second malloc.
@@ -29,6 +34,6 @@ function(ringkv_static_program name)
     LINKER:--wrap=dlopen,--wrap=mallopt LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
 endfunction()
 
-ringkv_static_program(kvnode ${RINGKV_JEMALLOC})
+ringkv_static_program(kvnode ${RINGKV_JEMALLOC} ARCHIVES ${node_archives})
 ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv)
 ringkv_static_program(kvbench ${RINGKV_JEMALLOC})
