@@ -25,8 +25,9 @@ void join_entries(TypedState& state, TypedState other) {
     });
   }
   for (auto& [name, adds] : other.entries) {
-    std::erase_if(adds, [&state](const Add& add) { return state.seen.covers(add.dot); });
     std::vector<Add>& own = state.entries[name];
+    // `seen` does not cover an add of its own side if the list doesn't know the mark that stands for it.
+    std::erase_if(adds, [&](const Add& add) { return state.seen.covers(add.dot) || has_add(own, add.dot); });
     std::move(adds.begin(), adds.end(), std::back_inserter(own));
     std::sort(own.begin(), own.end(), [](const Add& a, const Add& b) { return a.dot < b.dot; });
   }

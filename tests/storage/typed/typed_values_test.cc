@@ -379,5 +379,18 @@ TEST(RecordFormat2, FormatOneHasNoTypedVersionsAndACutStateIsRefused) {
   }
 }
 
+TEST(TypedJoin, AnAddThatOnlyAnUnknownMarkCoversStaysOnce) {
+  const Add add{{{{1}, {1}}, 1}};
+  Record record;
+  for (const uint64_t writer : {2, 3}) {
+    TypedState state{.type = ValueType::kSet, .entries = {{"m", {add}}}};
+    state.seen.raise({NodeId(), Boot{7}}, 1);
+    record.versions.push_back({{{{writer}, {writer}}, 1}, VersionKind::kSet, writer, 0, encode_state(state)});
+  }
+  const TypedState joined = **joined_state(record, kTypedNowMs);
+  EXPECT_EQ(joined.entries.at("m"), std::vector<Add>{add});
+  EXPECT_EQ(decode_state(ValueType::kSet, encode_state(joined)).status(), Status());
+}
+
 }  // namespace
 }  // namespace ringkv
