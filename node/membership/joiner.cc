@@ -131,8 +131,8 @@ void Joiner::on_answer(size_t seed_index, JoinAnswer answer) {
 
 void Joiner::on_heard(Time now) {
   heard_ = false;
-  until_ = now + settings_.patience;
   ask_at_ = now + kWaitingPause;
+  until_ = ask_at_ + settings_.patience;  // No member can answer during the pause.
   if (waits_said_at_ != Time() && now < waits_said_at_ + kWaitingSaidEvery) return;
   waits_said_at_ = now;
   log_.info("node", cat(settings_.request.name, " waits to join: ", waits_for_));
@@ -141,7 +141,7 @@ void Joiner::on_heard(Time now) {
 void Joiner::on_tick(Time now) {
   if (!done_) return;
   if (heard_) on_heard(now);
-  if (std::exchange(greeted_, false)) until_ = now + settings_.patience;
+  if (std::exchange(greeted_, false)) until_ = std::max(until_, now + settings_.patience);
   if (now >= until_) {
     JoinAnswer answer;
     answer.status = nobody_answered();

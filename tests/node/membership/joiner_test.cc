@@ -116,5 +116,25 @@ TEST_F(JoinerTest, WhoIsToldToWaitWaitsAsLongAsMembersSaySo) {
   EXPECT_TRUE(outcome_.has_value()) << "nobody is heard any more";
 }
 
+TEST_F(JoinerTest, ItsOwnPauseDoesNotUseUpAShortPatience) {
+  answer({{}, "ring", {}});
+  std::optional<JoinAnswer> outcome;
+  Joiner joiner(links, said_, {.request = sample_join(), .seeds = {"n1:1"}, .patience = milliseconds(500)},
+                [&](JoinAnswer answer) { outcome = std::move(answer); });
+  joiner.start(clock.now());
+  answer(not_yet("a plan is drafted"));
+  const auto first_question = transport.last;
+  while (transport.last == first_question && !outcome) {
+    pass(milliseconds(100));
+    joiner.on_tick(clock.now());
+  }
+  ASSERT_FALSE(outcome.has_value()) << outcome->status.message();
+  pass(milliseconds(400));
+  joiner.on_tick(clock.now());
+  answer({{}, "ring", {}});
+  ASSERT_TRUE(outcome.has_value());
+  EXPECT_EQ(outcome->description, "ring");
+}
+
 }  // namespace
 }  // namespace ringkv
