@@ -1,6 +1,5 @@
 """Backups, restores and loads while the clock of kvctl's machine or of the cluster is wrong."""
 import json
-import os
 import pathlib
 import shutil
 import subprocess
@@ -42,8 +41,7 @@ class WrongClocks(RestoreCase):
         self.ctl(self.node, "put", "session", "open", "--ttl", "5d")
 
     def set_kvctl_clock(self, days):
-        self.variables = {"LD_PRELOAD": str(LIBRARY), "WRONG_BY_DAYS": str(days),
-                          "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
+        self.variables = {"LD_PRELOAD": str(LIBRARY), "WRONG_BY_DAYS": str(days)}
 
     def set_cluster_clock(self, days):
         self.ctl(self.node, "fault", "clock", "n1", f"+{days * 86400}")

@@ -170,8 +170,6 @@ class FailedSync(unittest.TestCase):
             source.write_text(SHIM)
             subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, source, "-ldl"], check=True)
             os.environ.update(LD_PRELOAD=str(shim), FAIL_SYNC=str(trigger))
-            if "asan" in str(os.environ.get("RINGKV_BIN")):
-                os.environ["ASAN_OPTIONS"] = "verify_asan_link_order=0"
             node = Node()
             try:
                 node.start()

@@ -20,7 +20,7 @@ def with_hanging_disk(node):
     """Prepares the node's next start. Its syncs then hang while the returned file exists."""
     shim, trigger = node.directory / "shim.so", node.directory / "hang"
     subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, "-xc", "-", "-ldl"], input=SHIM.encode(), check=True)
-    node.variables.update(LD_PRELOAD=str(shim), HUNG_DISK=str(trigger), ASAN_OPTIONS="verify_asan_link_order=0")
+    node.variables.update(LD_PRELOAD=str(shim), HUNG_DISK=str(trigger))
     return trigger
 
 

@@ -50,8 +50,7 @@ class DurableDump(FileCase):
     def calls_of_dump(self, path, directory_errno=0, code=DONE):
         log = self.write("calls", "")
         with mock.patch.dict(os.environ, LD_PRELOAD=str(self.folder / "shim.so"), FILE_CALLS=str(log),
-                             DIRECTORY_ERRNO=str(directory_errno),
-                             ASAN_OPTIONS=os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"):
+                             DIRECTORY_ERRNO=str(directory_errno)):
             self.kvctl("dump", "--out", path, code=code)
         return [line.split(".partial-")[0] for line in log.read_text().splitlines()]
 

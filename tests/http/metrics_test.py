@@ -209,8 +209,7 @@ class Trouble(MetricsCase):
         subprocess.run(["gcc", "-shared", "-fPIC", "-o", folder / "shim.so", "-xc", "-", "-ldl"], input=SHIM.encode(),
                        check=True)
         node = Node(http=True)
-        node.variables.update(LD_PRELOAD=str(folder / "shim.so"), FAIL_SYNC=str(folder / "fail"),
-                              ASAN_OPTIONS="verify_asan_link_order=0")
+        node.variables.update(LD_PRELOAD=str(folder / "shim.so"), FAIL_SYNC=str(folder / "fail"))
         with node:
             for method in ("PUT", "GET", "GET"):
                 self.assertEqual(request(node, method, "/v1/kv/k").status, 200)

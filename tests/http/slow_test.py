@@ -57,7 +57,7 @@ class Causes(unittest.TestCase):
         shim, trigger = sick.directory / "shim.so", sick.directory / "slow"
         subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, "-xc", "-", "-ldl"], input=SLOW_SYNCS, check=True)
         sick.end()
-        sick.variables.update(LD_PRELOAD=str(shim), SLOW_DISK=str(trigger), ASAN_OPTIONS="verify_asan_link_order=0")
+        sick.variables.update(LD_PRELOAD=str(shim), SLOW_DISK=str(trigger))
         sick.start()
         self.cluster.wait_all_up()
         wait_converged(self.node)

@@ -95,6 +95,20 @@ class RunTests(unittest.TestCase):
                       self.assert_ends_with("1 passed, 0 failed", "--sanitizer", "thread"))
         self.assert_ends_with("110 passed, 0 failed", "--sanitizer", "thread", "cluster.converge", "gossip")
 
+    def test_a_sanitizers_report_fails_the_run_although_its_suite_passes(self):
+        for sanitizer, flags, code, says in (
+                ("address", "address,undefined", "return (new int[1])[count];", "heap-buffer-overflow"),
+                ("address", "address,undefined", "return 2147483647 + count;", "undefined-behavior"),
+                ("thread", "thread", "std::thread other([&] { ++count; }); ++count; other.join();", "data race")):
+            with self.subTest(says):
+                program = self.build / "faulty"
+                source = f"#include <thread>\nint main(int count, char**) {{ {code} }}"
+                subprocess.run(["g++", f"-fsanitize={flags}", "-fno-sanitize-recover=all", "-o", program, "-xc++", "-"],
+                               input=source, text=True, check=True)
+                (self.build / "CTestTestfile.cmake").unlink(missing_ok=True)
+                self.add_suite("cluster.one", f"import os; os.system('{program} 2>/dev/null'); print('ok')")
+                self.assertIn(says, self.assert_ends_with("1 passed, 1 failed", "--sanitizer", sanitizer))
+
     def test_a_suite_learns_whether_to_repeat(self):
         self.add_suite("base", "import os; print('[  PASSED  ]', 2 if os.environ['TEST_ONCE'] else 30, 'tests.')")
         self.assert_ends_with("2 passed, 0 failed")

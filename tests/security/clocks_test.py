@@ -1,6 +1,5 @@
 """What a wrong clock does to tokens and certificates, and how the reports show certificates with wrong dates."""
 import json
-import os
 import pathlib
 import subprocess
 import tempfile
@@ -35,8 +34,7 @@ class ClockCase(SecurityCase):
         """Starts or restarts the node with a clock that is `shift` seconds ahead."""
         if node.process:
             stop(node)
-        node.variables.update(LD_PRELOAD=str(self.folder / "shift.so"), CLOCK_SHIFT=str(shift),
-                              ASAN_OPTIONS=os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0")
+        node.variables.update(LD_PRELOAD=str(self.folder / "shift.so"), CLOCK_SHIFT=str(shift))
         return node.start()
 
     def found_with_clock(self, shift):

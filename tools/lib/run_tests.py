@@ -18,6 +18,8 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
+from sanitizer_reports import SanitizerReports
+
 # A suite that is not named here counts as a real-time suite, which is the safe choice. The storage suite waits
 # for real disks and threads, and would starve at a low priority.
 DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|gossip|replication|ringlab|planted"
@@ -31,6 +33,8 @@ REPETITION = {
 # A build with a sanitizer leaves these suites out, unless they are asked for by name.
 SLOW_WITH_SANITIZER = re.compile(r"layering|ringlab|planted|simulation_plants|scripts\..*|http\.console.*"
                                  r"|cluster\.(cluster|converge|identity|soak)")
+# Under the thread sanitizer, the nodes of these suites miss deadlines that the tests depend on.
+SLOW_WITH_THREAD_SANITIZER = ("cluster.moves", "cluster.routing")
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
@@ -136,8 +140,8 @@ def not_asked_for(optional: set[str], suites: Sequence[str], prefixes: Sequence[
 
 def needless_with(sanitizer: str, suites: Sequence[str]) -> set[str]:
     """The code under test in a deterministic suite has only one thread."""
-    return {name for name in suites
-            if SLOW_WITH_SANITIZER.fullmatch(name) or (sanitizer == "thread" and DETERMINISTIC.fullmatch(name))}
+    return {name for name in suites if SLOW_WITH_SANITIZER.fullmatch(name)
+            or (sanitizer == "thread" and (DETERMINISTIC.fullmatch(name) or name in SLOW_WITH_THREAD_SANITIZER))}
 
 
 def show_left_out(left_out: set[str]) -> None:
@@ -218,8 +222,14 @@ def main() -> int:
     suites = [name for name in suites if name not in left_out]
     os.environ["TEST_ONCE"] = "" if arguments.all else "yes"
     print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
+    reports = SanitizerReports(build / "sanitizer-reports")
+    if arguments.sanitizer:
+        reports.collect()
     tally = run_all(build, suites, overlap=not arguments.serial,
                     real_time_slots=CORES if arguments.sanitizer else REAL_TIME_SLOTS)
+    for path, text in reports.found() if arguments.sanitizer else ():
+        show(f"\n---- {path}\n{text}\n")
+        tally.failed.append(f"a sanitizer's report in {path}")
     for suite in sorted(tally.skipped_suites):
         print("skipped:", suite)
     for name in tally.failed:
