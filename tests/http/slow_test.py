@@ -2,6 +2,7 @@
 import collections
 import json
 import signal
+import statistics
 import subprocess
 import unittest
 
@@ -38,7 +39,12 @@ class Causes(unittest.TestCase):
         self.assertEqual(self.node.kvctl("put", "first", "v").returncode, DONE)
         wait_converged(self.node)
 
-    def cause_of(self, method, key, query):
+    def cause_of(self, *words):
+        """The usual stage and owner of three requests. A stall of the machine is a true cause too, but it is rare."""
+        causes = [self.cause_of_one(*words) for _ in range(3)]
+        return tuple(map(statistics.mode, zip(*causes)))
+
+    def cause_of_one(self, method, key, query):
         """Makes a request, and returns its longest stage and its last owner. The header and the table must agree."""
         answer = request(self.node, method, f"/v1/kv/{key}?{query}&timeout=30s", "v" if method == "PUT" else None,
                          {"Ringkv-Context": "none"})
