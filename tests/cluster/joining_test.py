@@ -32,12 +32,19 @@ class Killed(unittest.TestCase):
                 expected = sum(move["keys"] for move in plan(n1)["moves"])
                 self.assertGreater(expected, len(before) / 3)
                 for share in (0.05, 0.1, 0.5, 0.95, 0.99) if LONG else (0.05, 0.5, 0.95):
+                    if share > 0.9:
+                        # The rest must take some seconds, or the join can end before the kill.
+                        rest = 1 - share
+                        wait_share(n4, share - 3 * rest, expected)
+                        kilobytes_a_second = int(rest * expected * len(VALUE) / 3000)
+                        self.assertEqual(n1.kvctl("throttle", f"{kilobytes_a_second}KB").returncode, DONE)
                     wait_share(n4, share, expected)
-                    self.assertEqual(plan(n1)["stage"], "begun")
                     n4.end(signal.SIGKILL)
+                    self.assertEqual(plan(n1)["stage"], "begun")
                     self.check_sources_rest(old, len(before))
                     self.assertEqual(members(n1), {"n1": "normal", "n2": "normal", "n3": "normal", "n4": "joining"})
                     n4.start()
+                self.assertEqual(n1.kvctl("throttle", "auto").returncode, DONE)
                 heal(n1)
                 wait_joined(n1)
                 cluster.wait_all_up()
