@@ -9,12 +9,14 @@ import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
+SUPPRESSIONS = Path(__file__).resolve().parents[2] / "tests/tsan.supp"
 OPTIONS = {
     # Some tests preload a library that makes the disk or the clock fail.
     "ASAN_OPTIONS": "detect_leaks=1:verify_asan_link_order=0",
     # With GCC, only the summary of such a report reaches the file.
     "UBSAN_OPTIONS": "print_summary=1",
-    "TSAN_OPTIONS": "ignore_noninstrumented_modules=1",
+    # kvctl does not join its threads when a signal ends it.
+    "TSAN_OPTIONS": f"ignore_noninstrumented_modules=1:report_thread_leaks=0:suppressions='{SUPPRESSIONS}'",
 }
 # The files also get remarks that name no fault.
 FAULT = re.compile(r"(?:ERROR|WARNING|SUMMARY): \w+Sanitizer")
