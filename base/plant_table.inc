@@ -42,6 +42,8 @@ RINGKV_PLANT(kErrorIsAnAnswer, "error-is-an-answer", "an owner that couldn't rea
 RINGKV_PLANT(kConfirmUnheard, "confirm-unheard", "answers are confirmed that too few owners hold",
              "replication:GetRequestTest.AnOwnerThatHasNeverHeardOfADeletedKeyDoesNotConfirmItsDelete")
 RINGKV_PLANT(kReadUnwhole, "read-unwhole", "an owner that isn't whole answers reads", "seeds")
+RINGKV_PLANT(kReadBeforeRefillCommits, "read-before-refill-commits", "staged records make a partition readable",
+             "replication:Refill.IsReadOnlyOnceItsRecordsAreCommitted")
 RINGKV_PLANT(kReadUncommitted, "read-uncommitted", "a read sees what is being written",
              "replication:Replica.AGetWaitsWhileItsKeyIsBeingWritten")
 RINGKV_PLANT(kForgetOperations, "forget-operations", "a coordinator stamps a retried operation again", "seeds")

@@ -133,8 +133,9 @@ void Life::update_local_reader(bool serves) {
   LocalReader* reader = settings_.local_reader;
   if (reader == nullptr) return;
   const RingDescription& ring = ring_->description();
-  if (!serves || failed_ || !ring.open || ring.change || wholeness_.incomplete() > 0 ||
-      store_.has_noted_loss() || ring_view().is_passed_over(self_))
+  if (!serves || failed_ || !ring.open || ring.change ||
+      !wholeness_.is_all_readable(store_.last_committed()) || store_.has_noted_loss() ||
+      ring_view().is_passed_over(self_))
     return reader->withdraw();
   if (reader->is_published()) return;
   LocalReader::Snapshot snapshot{.engine = engine_.get(),

@@ -292,7 +292,7 @@ class Life final : public DataPlane, private Committer::Observer {
   Subscribers subscribers_;
   CutKeeper cuts_{coordinator_};
   IndexCheck index_check_;
-  IndexReader index_reader_{coordinator_.view(), wholeness_, index_check_};
+  IndexReader index_reader_{coordinator_.view(), store_, wholeness_, index_check_};
   IndexScans index_scans_{coordinator_};
   IndexScrubs index_scrubs_{coordinator_.environment(), index_check_};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.

@@ -74,7 +74,7 @@ void Pins::release(NodeId from, const PinRequest& request, MessageOutbox& outbox
   pin->state = State::kOpening;
   ++pin->jobs;
   PinnedReplica::Settings settings = settings_;
-  settings.incomplete = parts_.wholeness.incomplete_partitions();
+  settings.incomplete = parts_.wholeness.unreadable_partitions(parts_.store.last_committed());
   auto status = std::make_shared<Status>();
   parts_.jobs.run(
       Lane::kRead,

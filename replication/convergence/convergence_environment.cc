@@ -15,6 +15,7 @@ void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, 
                                       const std::set<Partition>& incomplete) {
   missing.on_pulled(source, partitions);
   if (awaits_new_epoch()) return;
+  wholeness.set_last_staged(store.last_staged());
   if (settings.raise_fence && (wholeness.incomplete() > 0 || takeover.partitions() > 0)) {
     for (const Partition partition : partitions) {
       if (!wholeness.is_whole(partition) || takeover.is_pending(partition)) settings.raise_fence(partition);

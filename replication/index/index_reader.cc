@@ -67,8 +67,9 @@ Status IndexReader::check_may_answer(uint64_t index) {
     return unavailable("is still building the index (see `kvctl index list`)")
         .with_reason(StatusReason::kIndexBuilding);
   if (!served_) served_ = std::make_shared<const std::vector<bool>>(partitions_served(view_));
-  if (wholeness_.incomplete() == 0 || planted(Plant::kIndexCountsIncomplete)) return {};
-  for (const Partition partition : wholeness_.incomplete_partitions()) {
+  const BatchNumber committed = store_.last_committed();
+  if (wholeness_.is_all_readable(committed) || planted(Plant::kIndexCountsIncomplete)) return {};
+  for (const Partition partition : wholeness_.unreadable_partitions(committed)) {
     if ((*served_)[partition])
       return unavailable("is still catching up and serves no reads yet (see `kvctl transfers`)");
   }

@@ -15,8 +15,9 @@ namespace ringkv {
 
 class IndexReader final : public ProtocolCore {
  public:
-  IndexReader(const RingView& view, const Wholeness& wholeness, const IndexCheck& check)
-      : view_(view), wholeness_(wholeness), check_(check) {}
+  IndexReader(const RingView& view, const RecordStore& store, const Wholeness& wholeness,
+              const IndexCheck& check)
+      : view_(view), store_(store), wholeness_(wholeness), check_(check) {}
 
   void on(NodeId from, IndexRead read, Moment moment, MessageOutbox& outbox);
 
@@ -33,6 +34,7 @@ class IndexReader final : public ProtocolCore {
   void on_slice(NodeId to, Slice& slice, Status status, Time now, MessageOutbox& outbox);
 
   const RingView& view_;
+  const RecordStore& store_;
   const Wholeness& wholeness_;
   const IndexCheck& check_;
   // It says for each partition whether gets ask this member. It is made when a ring first needs it.

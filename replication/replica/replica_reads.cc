@@ -115,6 +115,11 @@ void Replica::begin(Get&& waiting, MessageOutbox& outbox) {
       return;
     }
   }
+  if (const BatchNumber batch = wholeness_.readable_after(asked.place.partition);
+      batch > store_.last_committed()) {
+    gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::nullopt});
+    return;
+  }
   answer_or_read(std::move(waiting), outbox);
 }
 
@@ -349,8 +354,10 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
                   .bounds = std::move(scan.bounds)},
                  scan.deadline};
   // A floor claims what is staged: of other keys of its partition too.
-  const BatchNumber staged = scan.with_floors ? store_.last_staged() : 0;
-  if (staged == 0) return outbox.send(settings_.self, std::move(read));
+  BatchNumber staged = scan.with_floors ? store_.last_staged() : 0;
+  for (const Partition partition : waiting.partitions)
+    staged = std::max(staged, wholeness_.readable_after(partition));
+  if (staged <= store_.last_committed()) return outbox.send(settings_.self, std::move(read));
   scans_waiting_.emplace(staged, std::move(read));
 }
 

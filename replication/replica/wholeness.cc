@@ -45,7 +45,7 @@ bool suffice_in_site(const std::map<NodeId, bool>& sources, const Ring& ring, st
 
 }  // namespace
 
-Wholeness::Wholeness(uint32_t partitions) : incomplete_(partitions) {}
+Wholeness::Wholeness(uint32_t partitions) : incomplete_(partitions), readable_after_(partitions) {}
 
 Status Wholeness::load(std::string_view bytes) {
   if (bytes.empty()) return {};
@@ -78,6 +78,18 @@ std::vector<Partition> Wholeness::incomplete_partitions() const {
   return partitions;
 }
 
+bool Wholeness::is_all_readable(BatchNumber committed) const {
+  return incomplete_count_ == 0 && all_readable_after_ <= committed;
+}
+
+std::vector<Partition> Wholeness::unreadable_partitions(BatchNumber committed) const {
+  std::vector<Partition> partitions;
+  for (Partition partition = 0; partition < incomplete_.size(); ++partition) {
+    if (incomplete_[partition] || readable_after_[partition] > committed) partitions.push_back(partition);
+  }
+  return partitions;
+}
+
 void Wholeness::lose(Partition partition) {
   rounds_.erase(partition);
   if (incomplete_[partition]) return;
@@ -92,6 +104,9 @@ void Wholeness::make_whole(Partition partition) {
   incomplete_[partition] = false;
   --incomplete_count_;
   changed_ = true;
+  if (planted(Plant::kReadBeforeRefillCommits)) return;
+  readable_after_[partition] = last_staged_;
+  all_readable_after_ = std::max(all_readable_after_, last_staged_);
 }
 
 void Wholeness::lose_all() {

@@ -18,6 +18,7 @@
 #include "base/outbox.h"
 #include "replication/ring/ring.h"
 #include "ringkv/status.h"
+#include "storage/merkle/leaf_journal.h"
 
 namespace ringkv {
 
@@ -32,6 +33,13 @@ class Wholeness {
   bool is_whole(Partition partition) const { return !incomplete_[partition]; }
   uint32_t incomplete() const { return incomplete_count_; }
   std::vector<Partition> incomplete_partitions() const;  // in order
+
+  // A round compares what is staged, but reads see only what is committed. A partition that becomes whole
+  // from now on can therefore be read only after the commit of this batch.
+  void set_last_staged(BatchNumber batch) { last_staged_ = batch; }
+  BatchNumber readable_after(Partition partition) const { return readable_after_[partition]; }
+  bool is_all_readable(BatchNumber committed) const;
+  std::vector<Partition> unreadable_partitions(BatchNumber committed) const;  // in order
 
   void lose(Partition partition);
   void make_whole(Partition partition);
@@ -54,6 +62,9 @@ class Wholeness {
  private:
   std::vector<bool> incomplete_;
   uint32_t incomplete_count_ = 0;
+  BatchNumber last_staged_ = 0;
+  std::vector<BatchNumber> readable_after_;
+  BatchNumber all_readable_after_ = 0;
   std::map<Partition, std::map<NodeId, bool>> rounds_;  // of incomplete ones: from whom, and was he whole
   bool changed_ = false;
 };

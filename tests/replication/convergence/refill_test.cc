@@ -29,6 +29,50 @@ TEST(Refill, OfAnEmptiedNodeComesPieceByPiece) {
   EXPECT_EQ(cluster.node(3).wholeness->incomplete(), 0U);
 }
 
+// The rounds find equal leaves here, because the record is staged already.
+TEST(Refill, IsReadOnlyOnceItsRecordsAreCommitted) {
+  RoundFixture cluster(3, kNever);
+  cluster.put_everywhere("k", "v");
+  cluster.run();
+  Record record = cluster.stored(1, "k");
+  cluster.node(1).store->restore(record.context);
+  cluster.kill(3);
+  RoundFixture::Node& wiped = cluster.node(3);
+  wiped.disk->wipe();
+  cluster.start(3);
+  wiped.wholeness->lose_all();
+  const Place place = RoundFixture::place("k");
+  const Time deadline = cluster.now + seconds(60);
+  cluster.in_flight.push_back({NodeId{1}, wiped.id,
+                               ReplicaPut{.place = place,
+                                          .key = "k",
+                                          .record = wiped.store->encoded(place, "k", record).bytes,
+                                          .source = Source::kAntiEntropy,
+                                          .deadline = deadline}});
+  cluster.deliver_all();
+  ASSERT_TRUE(wiped.store->has_staged());
+  cluster.repair(3);
+  for (int i = 0; i < 100 && wiped.wholeness->incomplete() > 0; ++i) {
+    cluster.deliver_all();
+    cluster.pass(milliseconds(20));
+  }
+  ASSERT_EQ(wiped.wholeness->incomplete(), 0U);
+  EXPECT_FALSE(wiped.wholeness->is_all_readable(wiped.store->last_committed()));
+
+  std::vector<size_t> versions_answered;
+  cluster.hold = [&](const RoundFixture::Letter& letter) {
+    return std::holds_alternative<ReplicaGetReply>(letter.message);
+  };
+  cluster.receive({NodeId{1}, wiped.id, ReplicaGet{.request = 7, .key = "k", .deadline = deadline}});
+  cluster.run();
+  for (const RoundFixture::Letter& letter : cluster.in_flight) {
+    if (const auto* reply = std::get_if<ReplicaGetReply>(&letter.message))
+      versions_answered.push_back(reply->record.versions.size());
+  }
+  EXPECT_EQ(versions_answered, std::vector<size_t>{1});
+  EXPECT_TRUE(wiped.wholeness->is_all_readable(wiped.store->last_committed()));
+}
+
 // A delete that an owner has let go is known by its floor alone: it looks as empty as a disk that was wiped.
 TEST(Refill, BringsWhatAnEqualSourceKnowsToBeSuperseded) {
   RoundFixture cluster(3, kNever);
