@@ -28,12 +28,12 @@ struct GroupSize {
 };
 GroupSize group_size_in(const LeafTable& leaves, const MarkerCounts& markers, LeafId leaf);
 
-// The largest share of a limit that a group of the partition has reached. It is 0 below one half, which saves
-// the look at the leaves of most partitions.
 struct FullLeaf {
   LeafId leaf = 0;
   uint32_t percent = 0;
 };
+// The largest share of a limit that a group of the partition has reached. It is 0 below one half, which saves
+// the look at the leaves of most partitions.
 FullLeaf fullest_leaf(const LeafTable& leaves, const MarkerCounts& markers, Partition partition,
                       const LeafLimits& limits);
 
