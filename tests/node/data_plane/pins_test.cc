@@ -169,6 +169,15 @@ TEST_F(PinsTest, ADroppedPinStaysUntilItsReadHasEnded) {
   EXPECT_EQ(pins().size(), 0U);
 }
 
+TEST_F(PinsTest, APinDoesNotServeAPartitionWhoseRefillIsNotCommitted) {
+  auto& wholeness = const_cast<Wholeness&>(node->life()->wholeness());
+  wholeness.lose(0);
+  wholeness.set_last_staged(UINT64_MAX);
+  wholeness.make_whole(0);
+
+  EXPECT_EQ(try_to_take().code(), StatusCode::kUnavailable);
+}
+
 TEST_F(PinsTest, AFullDiskDropsAndRefusesPins) {
   const uint64_t cut = take();
   disk.set_space({.free_bytes = 1});

@@ -60,16 +60,24 @@ TEST(Refill, IsReadOnlyOnceItsRecordsAreCommitted) {
   EXPECT_FALSE(wiped.wholeness->is_all_readable(wiped.store->last_committed()));
 
   std::vector<size_t> versions_answered;
+  std::vector<size_t> keys_listed;
   cluster.hold = [&](const RoundFixture::Letter& letter) {
-    return std::holds_alternative<ReplicaGetReply>(letter.message);
+    return std::holds_alternative<ReplicaGetReply>(letter.message) ||
+           std::holds_alternative<ReplicaScanReply>(letter.message);
   };
   cluster.receive({NodeId{1}, wiped.id, ReplicaGet{.request = 7, .key = "k", .deadline = deadline}});
+  cluster.receive(
+      {NodeId{1}, wiped.id,
+       ReplicaScan{.request = 8, .partitions = {place.partition}, .records_max = 10, .deadline = deadline}});
   cluster.run();
   for (const RoundFixture::Letter& letter : cluster.in_flight) {
     if (const auto* reply = std::get_if<ReplicaGetReply>(&letter.message))
       versions_answered.push_back(reply->record.versions.size());
+    if (const auto* reply = std::get_if<ReplicaScanReply>(&letter.message))
+      keys_listed.push_back(reply->entries.size());
   }
   EXPECT_EQ(versions_answered, std::vector<size_t>{1});
+  EXPECT_EQ(keys_listed, std::vector<size_t>{1});
   EXPECT_TRUE(wiped.wholeness->is_all_readable(wiped.store->last_committed()));
 }
 

@@ -389,7 +389,7 @@ class RoundFixture {
   void on(Node& to, NodeId from, Body& body, MessageOutbox& outbox) {
     if constexpr (std::is_same_v<Body, ReplicaPut>) {
       to.replica->on(from, Body(body), {now, wall_now}, outbox);
-    } else if constexpr (std::is_same_v<Body, ReplicaGet>) {
+    } else if constexpr (std::is_same_v<Body, ReplicaGet> || std::is_same_v<Body, ReplicaScan>) {
       to.replica->on(from, Body(body), {now}, outbox);
     } else if constexpr (std::is_same_v<Body, EraseRecord>) {
       to.replica->on(Body(body), {now, wall_now}, outbox);
@@ -406,7 +406,7 @@ class RoundFixture {
     } else if constexpr (std::is_same_v<Body, ClientAnswer>) {
       EXPECT_TRUE(answers.emplace(body.requester.request, body.reply).second) << "answered twice";
     } else if constexpr (std::is_same_v<Body, ReadRecord> || std::is_same_v<Body, ReadRange> ||
-                         std::is_same_v<Body, ReadTransient>) {
+                         std::is_same_v<Body, ReadSlice> || std::is_same_v<Body, ReadTransient>) {
       to.reads.emplace_back(std::move(body));
     } else if (on_client) {
       on_client(to, {from, to.id, body});
@@ -416,6 +416,8 @@ class RoundFixture {
   void answer_read(Node& node, Message& message, MessageOutbox& outbox) {
     if (auto* read = std::get_if<ReadRecord>(&message)) {
       node.replica->on(read_from(*node.engine, *read), {now, wall_now}, outbox);
+    } else if (auto* read = std::get_if<ReadSlice>(&message)) {
+      node.replica->on(read_from(*node.engine, *read), outbox);
     } else if (auto* read = std::get_if<ReadRange>(&message)) {
       RangeRead result{read->ticket, {}, {}};
       if (slice_bytes_max != 0) read->step.bytes_max = slice_bytes_max;
