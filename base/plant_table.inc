@@ -394,6 +394,8 @@ RINGKV_PLANT(kRefuseWhenFull, "refuse-when-full", "a full owner doesn't hand its
              "simulation:OlderForwarders.GetTheRefusalAfterWhichTheyTryTheNextOwner")
 RINGKV_PLANT(kStopWithoutHandover, "stop-without-handover", "a node stops without telling the members",
              "simulation:PlannedRestart.FailsNoRequest")
+RINGKV_PLANT(kAnnounceStartLate, "announce-start-late", "a node serves for a tick before it tells the members",
+             "simulation:PlannedRestart.MakesTheNodeFirstOwnerAsSoonAsItServes")
 RINGKV_PLANT(kSkipOwnAncestor, "skip-own-ancestor", "a proposer overlooks its write among a state's ancestors",
              "simulation:CompetingProposers.FindTheirWriteAmongTheAncestors")
 

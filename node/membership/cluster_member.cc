@@ -244,7 +244,11 @@ void ClusterMember::announce_fitness() {
 // ---- Greetings
 
 void ClusterMember::start(std::function<void(Status)> greeted) {
-  greetings_.start(others_, std::move(greeted));
+  greetings_.start(others_, [this, greeted = std::move(greeted)](Status status) {
+    // Until the members hear of it, they send the updates of this node's keys to the next owner.
+    if (status.ok() && !planted(Plant::kAnnounceStartLate)) announce_fitness();
+    greeted(std::move(status));
+  });
 }
 
 void ClusterMember::on_new_boot(NodeId node, Boot boot) {
