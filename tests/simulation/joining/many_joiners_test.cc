@@ -83,6 +83,9 @@ TEST(ManyJoiners, ThatAskDifferentMembersNeedAnEpochForEachOfThem) {
   ASSERT_TRUE(ring.forms(kFirstMembers));
 
   ring.start(kFirstMembers + 1, 25);
+  // Joiners that opened their stores at once could get their votes between two admissions.
+  for (uint32_t number = kFirstMembers + 1; number <= 25; ++number)
+    ring.node(number).delay_disk(Lane::kCommit, std::chrono::milliseconds(100));
 
   ASSERT_TRUE(ring.forms(25));
   EXPECT_EQ(ring.ring_at(1).epoch, kFirstMembers + kSeeds + 1);
