@@ -2,18 +2,19 @@
 
 The clients are those of that release, and one program keeps its client, its watch and its lock all the time.
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup:tests/redis:tests/clients \\
-    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04]
+    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04 | From05]
 """
 import json
 import subprocess
 import sys
 import unittest
 
-from backups import ctl
+from backups import ctl, fill
 from clients import Counting, check_all_there
+from listings import listed
 from loads import STOPPING_IN_0_3, check_failures, kvctl_for_each_first_node, wait_for_more_writes
 from old_clients import Withdrawals, old_drivers
-from old_release import NEW, V0_3, V0_4, VersionedCluster, old_python_environment
+from old_release import NEW, V0_3, V0_4, V0_5, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, wait_converged, wait_hints_drained, wait_joined, wait_until
 from registers import BUCKET, Registers
 
@@ -73,8 +74,7 @@ class InterruptedUpgrade(unittest.TestCase):
         self.stops = len(steps)
 
     def check_nothing_is_lost(self, allowed=None):
-        """Call it after the cluster has used a feature that the old release lacks."""
-        n1, n2, _, _ = self.nodes
+        n1 = self.nodes[0]
         self.write()
         self.program.stdin.close()
         self.assertEqual(self.program.wait(), DONE)
@@ -86,7 +86,6 @@ class InterruptedUpgrade(unittest.TestCase):
         wait_converged(n1)
         check_all_there(n1, BEFORE, self.puts)
         self.assertEqual(n1.json("scrub")["problems"], [])
-        self.cluster.check_downgrade_is_refused(n2, self.release)
 
 
 class From03(InterruptedUpgrade):
@@ -99,6 +98,7 @@ class From03(InterruptedUpgrade):
         wait_until(lambda: self.nodes[0].kvctl("--bucket", BUCKET, "atomic", "-", stdin=request).returncode == DONE,
                    "an atomic write")
         self.check_nothing_is_lost(allowed=STOPPING_IN_0_3)
+        self.cluster.check_downgrade_is_refused(self.nodes[1], self.release)
 
 
 class From04(InterruptedUpgrade):
@@ -113,7 +113,30 @@ class From04(InterruptedUpgrade):
         wait_until(lambda: self.nodes[0].kvctl("index", "create", BUCKET, "by-n", "--field", "n").returncode == DONE,
                    "an index")
         self.check_nothing_is_lost()
+        self.cluster.check_downgrade_is_refused(self.nodes[1], self.release)
         withdrawals.check_kept()
+
+
+class From05(InterruptedUpgrade):
+    """The clients are as in From04. The cluster has an index all the time, and can still go back at the end."""
+
+    release = V0_5
+
+    def test_nothing_is_lost_and_the_index_lists_every_key(self):
+        n1 = self.nodes[0]
+        issues = {f"issue:{number}": json.dumps({"n": number}) for number in range(100)}
+        ctl(n1, "bucket", "create", "issues")
+        wait_until(lambda: n1.kvctl("index", "create", "issues", "by-n", "--field", "n:number").returncode == DONE,
+                   "an index")
+        fill(n1, issues, "issues")
+        withdrawals = self.enterContext(Withdrawals(self.enterContext(old_drivers(V0_5, self.nodes))))
+        self.loads.append(withdrawals)
+        self.upgrade()
+        self.check_nothing_is_lost()
+        self.cluster.restart(self.nodes[1], self.release)
+        withdrawals.check_kept()
+        for node in self.nodes:
+            self.assertEqual(listed(node, "issues", "--index", "by-n"), list(issues))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_1, V0_2, V0_3, V0_4, VersionedCluster, program
+from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
@@ -148,6 +148,18 @@ class Session:
             self.output(f"--bucket ledger {command}")
         self.report("site list")
 
+    def use_verbs_of_0_5(self):
+        self.run("bucket create issues")
+        wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
+        for key, value in (("a", '{"n":2}'), ("b", '{"n":1}'), ("skipped", "text")):
+            self.output(f"--bucket issues put {key} {value} --w 3")
+        self.report("index create issues by-n --field n:number")
+        self.report("index list")
+        for flags in ("", "--equal 2", "--reverse --limit 1"):
+            self.output(f"--bucket issues scan --index by-n {flags}")
+        self.run("index drop issues by-n")
+        self.output("--bucket issues scan --index by-n", WRONG_USE)
+
     def lose_nodes(self):
         n2, n3 = self.cluster["n2"], self.cluster["n3"]
         n3.end()
@@ -192,6 +204,8 @@ def session_of(release, kvctl, nodes):
             session.use_verbs_of_0_2()
         if release not in (V0_1, V0_2):
             session.use_verbs_of_0_3()
+        if release not in (V0_1, V0_2, V0_3, V0_4):
+            session.use_verbs_of_0_5()
         session.lose_nodes()
         session.change_the_ring()
     return session
@@ -243,6 +257,10 @@ class KvctlOf030(KvctlOf010):
 
 class KvctlOf040(KvctlOf010):
     old = V0_4
+
+
+class KvctlOf050(KvctlOf010):
+    old = V0_5
 
 
 class Comparison(unittest.TestCase):

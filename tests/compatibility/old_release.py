@@ -14,12 +14,14 @@ import tempfile
 
 from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
 
-V0_1, V0_2, V0_3, V0_4, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "new"
+V0_1, V0_2, V0_3, V0_4, V0_5, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "new"
 # The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
 COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06",
-           V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03", V0_4: "7ffef5723491fd210fafd9d3835ab2041e0effcd"}
+           V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03", V0_4: "7ffef5723491fd210fafd9d3835ab2041e0effcd",
+           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011"}
 PROGRAMS = ("kvnode", "kvctl")
-MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",), V0_4: ("ringkv_shared",)}
+MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",), V0_4: ("ringkv_shared",),
+                V0_5: ("ringkv_shared",)}
 
 
 def build(release, folder):
