@@ -560,9 +560,9 @@ RINGKV_PLANT(kIndexMergedHash, "merged-hash", "hashes are indexed in a bucket th
              "simulation:IndexedWrites.ListHashesOnlyInConsistentBuckets")
 RINGKV_PLANT(kReuseIndexId, "reuse-id", "a new index takes the id of a dropped one",
              "simulation:IndexBuilds.BeginAgainForANewIndexOfTheSameName")
-RINGKV_PLANT(kIndexCheckEarly, "check-early", "a check starts before the earlier batches are committed",
+RINGKV_PLANT(kIndexCheckEarly, "check-early", "a build starts before the earlier batches are committed",
              "simulation:IndexBuilds.WaitForEarlierBatches")
-RINGKV_PLANT(kIndexOwnedOnly, "owned-only", "a check skips the records of former partitions",
+RINGKV_PLANT(kIndexOwnedOnly, "owned-only", "a build skips the records of former partitions",
              "simulation:IndexBuilds.IncludeFormerPartitions")
 RINGKV_PLANT(kIndexTrustsWorker, "trust-worker", "the commit thread applies what the worker found, without reading the record",
              "simulation:IndexBuilds.LetTheCommitThreadDecide")
@@ -594,3 +594,36 @@ RINGKV_PLANT(kIndexCursorWithoutKey, "cursor-without-key", "the cursor holds onl
              "simulation:IndexPages.ContinueAmongEqualFields")
 RINGKV_PLANT(kIndexNoBudget, "no-budget", "a page makes any number of gets",
              "simulation:IndexPages.EndAfterTheirBudgetOfGets")
+RINGKV_PLANT(kIndexGetsUnadmitted, "gets-unadmitted", "a page's gets need no places in the admission window",
+             "simulation:IndexCosts.KeepAPagesGetsWithinTheWindow")
+RINGKV_PLANT(kIndexCountsAhead, "count-ahead", "a write is counted although the build has yet to pass its key",
+             "simulation:IndexCounting.IsExactUnderWritesDuringABuild")
+RINGKV_PLANT(kIndexCountsDropped, "count-dropped", "the keys of a dropped partition stay in the counts",
+             "simulation:IndexCounting.FollowsADroppedPartition")
+RINGKV_PLANT(kEntryKeepsGap, "entry-keeps-gap", "a new entry doesn't cut the empty range in which it lies",
+             "simulation:IndexGaps.AreCutByAWrite")
+RINGKV_PLANT(kRepairKeepsGap, "repair-keeps-gap", "a corrected entry doesn't cut the empty range in which it lies",
+             "simulation:IndexGaps.AreCutByACorrection")
+RINGKV_PLANT(kGapOutlivesRead, "gap-outlives-read", "an entry that is added during a read doesn't cut what it finds",
+             "simulation:IndexGaps.AreCutWhileTheyAreRead")
+
+// The bucket map and the sweeper's due times
+RINGKV_PLANT(kMapSkipsTombstones, "map-skips-tombstones", "a record without a value has no position", "seeds")
+RINGKV_PLANT(kEraseSharedPosition, "erase-shared-position", "an erasure removes all copies of its position",
+             "replication:MappedScans.FindTheRestOfAGroupAfterAnErasure")
+RINGKV_PLANT(kPositionsBeforeCommit, "positions-before-commit", "a scan takes its positions before the commit that it waits for",
+             "replication:MappedScans.IncludeWhatTheirFloorClaims")
+RINGKV_PLANT(kPositionUnaudited, "position-unaudited", "a scan with floors doesn't add up the leaves of its positions",
+             "replication:MappedScans.NoticeAVanishedRecordUnderAFloor")
+RINGKV_PLANT(kLiveMap, "live-map", "a pin sees later changes of the map",
+             "simulation:MappedStores.ShowAPinTheKeysThatWereErasedSince")
+RINGKV_PLANT(kBuildMidBatch, "build-mid-batch", "a build pins the engine while a batch is under way",
+             "node:MapBuilds.WaitForTheBatchUnderWay")
+RINGKV_PLANT(kBuildForgetsWrites, "build-forgets-writes", "a build doesn't replay the commits since its pin", "seeds")
+RINGKV_PLANT(kBuildSurvivesDrop, "build-survives-drop", "the drop of a partition doesn't cancel its build",
+             "node:MapBuilds.AreCancelledByADrop")
+RINGKV_PLANT(kBuildUnaudited, "build-unaudited", "a build doesn't compare its records with the leaves",
+             "node:MapBuilds.NoticeAVanishedRecord")
+RINGKV_PLANT(kTrustSavedMap, "trust-saved-map", "saved rows count although their partition has changed", "seeds")
+RINGKV_PLANT(kExpiryNotLowered, "expiry-not-lowered", "a new expiring value doesn't make its partition due sooner",
+             "replication:SweeperTest.AValueThatExpiresSoonerThanTheOthersGoesInTime")

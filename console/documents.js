@@ -110,6 +110,7 @@
  * @property {number} keys
  * @property {number} skipped
  * @property {string?} skipped_example
+ * @property {string?} [failure] why the build keeps failing
  */
 
 /**
@@ -223,7 +224,7 @@
 /**
  * @typedef {object} Usage
  * @property {BucketUsage[]} buckets
- * @property {boolean} estimated Keys and bytes come from a sample.
+ * @property {boolean} estimated Keys and bytes are extrapolated from some of the partitions.
  * @property {string[]} unreachable
  * @property {string[]} without_usage members of an older release
  * @property {string[]} counting members that have no count yet

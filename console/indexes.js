@@ -11,7 +11,8 @@ import { meter, noAnswerNote, note, shortTable, sign } from "./widgets.js";
 function cellsOf(progress) {
   if (!progress) return [html("span", {}, sign("unknown"), "not begun"), "–", "–"];
   const { ready, share_done: share, keys, skipped } = progress;
-  const state = ready ? [sign("good"), "ready"] : [sign("busy"), `building, ${Math.floor(100 * share)}%`, meter(share)];
+  const building = `${progress.failure ? "failing" : "building"}, ${Math.floor(100 * share)}%`;
+  const state = ready ? [sign("good"), "ready"] : [sign("busy"), building, meter(share)];
   return [html("span", {}, ...state), count(keys), count(skipped)];
 }
 
@@ -43,7 +44,7 @@ export function indexElements(buckets, transfers) {
     Object.entries(indexes).map(([index, fields]) => indexElement(name, index, fields, transfers)),
   );
   if (items.length === 0) return [note("No bucket has an index. `kvctl index create` creates one.")];
-  const counts = "Each member counts only its own keys. The counts date from its build or its latest check.";
+  const counts = "Each member counts only its own keys.";
   return [
     html("ul", {}, ...items),
     note(transfers ? counts : "The node did not send the members' progress."),

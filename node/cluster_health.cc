@@ -554,6 +554,23 @@ class HealthJudge {
     }
   }
 
+  // It names one index for each member, because a failing disk fails all of that member's builds.
+  void say_failing_builds(std::vector<std::string>& lines) const {
+    size_t count = 0;
+    for (const MemberCondition& condition : conditions_) {
+      if (!condition.report) continue;
+      const std::vector<IndexProgress>& indexes = condition.report->indexes;
+      const auto failing = std::find_if(indexes.begin(), indexes.end(),
+                                        [](const IndexProgress& index) { return !index.failure.empty(); });
+      if (failing == indexes.end() || ++count > kNamesShownMax) continue;
+      lines.push_back(
+          cat(condition.report->node, " keeps failing to ", failing->ready ? "count" : "build", " index ",
+              display_key(failing->index), " of ",
+              failing->bucket.empty() ? "the default bucket" : "bucket " + display_key(failing->bucket), " (",
+              failing->failure, "); check its disk"));
+    }
+  }
+
   void say_unused_labels(std::vector<std::string>& lines) const {
     size_t count = 0;
     for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {
@@ -614,6 +631,7 @@ class HealthJudge {
     say_unused_labels(lines);
     say_fullest_group(lines);
     say_full_buckets(lines);
+    say_failing_builds(lines);
     return lines;
   }
 

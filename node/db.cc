@@ -393,7 +393,8 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
                      // The audit log must have every read.
                      .local_reader = options.audit_data ? nullptr : &local_reader_,
                      .coalesce_gets = options.coalesce_gets,
-                     .spread_gets = options.spread_gets},
+                     .spread_gets = options.spread_gets,
+                     .map_limits = {.positions_max = memory.positions / sizeof(Position)}},
             .disk_reserve_bytes = options.disk_reserve_bytes,
             .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
             .wait_for_disk_space = options.wait_for_disk_space,

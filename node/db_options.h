@@ -24,13 +24,15 @@ struct MemoryShares {
   explicit MemoryShares(uint64_t bytes)
       : heads(bytes / 4 - beyond_default(bytes) / 12),
         engine(std::max(bytes / 3, kMemoryBytesMin / 2) + beyond_default(bytes) / 6),
-        records(bytes - bytes / 6 - heads - engine) {}
+        records(bytes - bytes / 6 - heads - engine),
+        positions(bytes / 8) {}
 
   static uint64_t beyond_default(uint64_t bytes) { return bytes - std::min(bytes, Options().memory_bytes); }
 
-  uint64_t heads;    // without which each put reads what it replaces
-  uint64_t engine;   // memtables; indexes, filters and some blocks
-  uint64_t records;  // for gets: in a block a small one would take twenty times the room
+  uint64_t heads;      // without which each put reads what it replaces
+  uint64_t engine;     // memtables; indexes, filters and some blocks
+  uint64_t records;    // for gets: in a block a small one would take twenty times the room
+  uint64_t positions;  // The bucket map may take so much of `records` for its positions, besides its rows.
 };
 
 class CallbackLog final : public Log {

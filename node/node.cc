@@ -67,6 +67,7 @@ Node::Node(Environment environment, Settings settings)
       entry_(std::make_unique<ClusterEntry>(environment_, settings_, identity_, ports_.links(), security_)),
       alive_(std::make_shared<bool>(true)) {
   settings_.life.programs = &programs_;
+  settings_.life.admission = gate_.get();
 }
 
 Node::~Node() {
@@ -108,7 +109,7 @@ Ports::Parts Node::port_parts() {
                    .why_clients_should_leave = [this] { return why_clients_should_leave(); },
                    .estimate_size =
                        [this](const BucketDescription& bucket) {
-                         const BucketCensus::Size size = monitor_.usage().estimate_of_one_copy(bucket);
+                         const BucketUsage::KeyEstimate size = monitor_.estimate_keys(bucket);
                          return RespKeyspace{size.keys, size.expiring_keys};
                        },
                    .counts = &resp_counts_},
@@ -158,9 +159,10 @@ void Node::open() {
   environment_.executor.run(
       Lane::kCommit,
       [open_engine = environment_.open_engine, identity = identity_, founding = settings_.founding,
-       old = std::move(old), boot = next_boot_, mode = recovery_.open_mode(), opened]() mutable {
+       old = std::move(old), boot = next_boot_, mode = recovery_.open_mode(),
+       map_limits = settings_.life.map_limits, opened]() mutable {
         old.reset();
-        opened->emplace(open_store(open_engine, identity, boot, founding, mode));
+        opened->emplace(open_store(open_engine, identity, boot, founding, mode, map_limits));
       },
       [this, alive = alive_, opened] {
         if (*alive) on_opened(std::move(**opened));
@@ -580,10 +582,7 @@ Monitor::Sources Node::monitor_sources() {
                 resp_counts_.add_to(metrics);
                 if (settings_.add_host_metrics) settings_.add_host_metrics(metrics);
               },
-          .read_store =
-              [this](std::function<void(Engine&)> work, std::function<void()> then) {
-                life_->read_off_loop(std::move(work), std::move(then));
-              },
+          .bucket_map = [this]() -> BucketMap& { return life_->bucket_map(); },
           .recent_warnings = settings_.recent_warnings,
           .set_bucket_sizes = [this](BucketSizes sizes) { life_->set_bucket_sizes(std::move(sizes)); }};
 }

@@ -47,7 +47,7 @@ void NodeStop::advance(const NodeState& node, Time now) {
   if (is_open && !is_quiet) life->fail_all(unavailable(cat(name_, " is stopping")));
   if (node.is_opening || (life != nullptr && life->off_loop())) return;
   has_finished_requests_ = true;
-  if (is_open && is_quiet) return life->flush([this](Status status) { end(std::move(status)); });
+  if (is_open && is_quiet) return life->save_and_flush([this](Status status) { end(std::move(status)); });
   end(unavailable(cat("not everything was written in time, or the disk failed (", node.disk_failure, ")")));
 }
 

@@ -16,7 +16,6 @@ constexpr size_t kRecordsMax = 128;
 constexpr size_t kHeadsMax = 512;
 constexpr size_t kLeafBytesMax = size_t{1} << 20;  // of one that is looked at as a whole
 constexpr size_t kBytesReadMax = size_t{8} << 20;  // in a step that may send nothing of what it reads
-constexpr char kTransientPrefix = 't';
 
 Status damaged(std::string_view storage_key, const Status& why) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
@@ -112,7 +111,7 @@ class RangeWalk {
   // looks one record past each leaf: damage there fails the step too, and is found sooner.
   void go_to(const std::string& lower) {
     if (cursor_ == nullptr) {
-      cursor_ = engine_.seek(Family::kData, lower, upper_of(kLeavesPerPartition - 1));
+      cursor_ = seek_records(engine_, step_.ranges, lower, upper_of(kLeavesPerPartition - 1));
     } else if (cursor_->valid() && cursor_->key() < lower) {
       cursor_->skip_to(lower);
     }
@@ -236,38 +235,8 @@ class RangeWalk {
 
 }  // namespace
 
-std::string transient_key(std::string_view storage_key) {
-  return std::string(1, kTransientPrefix).append(storage_key);
-}
-
 Result<RangeSlice> range_slice(Engine& engine, const RangeStep& step) {
   return RangeWalk(engine, step).run();
-}
-
-Result<TransientSlice> transient_slice(Engine& engine, const TransientStep& step) {
-  TransientSlice slice;
-  slice.last = step.after;
-  const std::string from = transient_key(step.after);
-  const std::unique_ptr<Cursor> cursor = engine.seek(
-      Family::kDigests, step.after.empty() ? from : from + '\0', std::string(1, kTransientPrefix + 1));
-  std::string bytes;
-  for (size_t bytes_read = 0; cursor->valid(); cursor->next()) {
-    if (slice.entries.size() >= step.records_max || bytes_read > kBytesReadMax) return slice;
-    TransientSlice::Entry entry{std::string(cursor->key().substr(1)), {}};
-    slice.last = entry.storage_key;
-    const Result<Lookup> found = engine.get(Family::kData, entry.storage_key, bytes);
-    if (!found.ok()) return found.status();
-    if (*found == Lookup::kFound) {
-      bytes_read += bytes.size();
-      Result<RecordOutline> outline = decode_record_outline(bytes);
-      if (!outline.ok()) continue;
-      entry.outline = *std::move(outline);
-    }
-    slice.entries.push_back(std::move(entry));
-  }
-  if (!cursor->status().ok()) return cursor->status();
-  slice.at_end = true;
-  return slice;
 }
 
 }  // namespace ringkv

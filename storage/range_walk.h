@@ -10,6 +10,7 @@
 
 #include "base/ring/token.h"
 #include "ringkv/status.h"
+#include "storage/buckets/token_ranges.h"
 #include "storage/engine/engine.h"
 #include "storage/merkle/leaf_sums.h"
 #include "storage/merkle/leaf_table.h"
@@ -61,6 +62,7 @@ struct RangeStep {
   // If this counts any records, and the whole walk would find just those, the step lists nothing.
   WindowDigest known = {};
   size_t entries_max = SIZE_MAX;
+  TokenRanges ranges = {kAllTokens};  // A walk sees only the records in these.
 };
 
 struct RangeEntry {
@@ -82,26 +84,5 @@ struct RangeSlice {
 
 // CORRUPTION names the key of a damaged record.
 Result<RangeSlice> range_slice(Engine& engine, const RangeStep& step);
-
-// The transient records: those that may go some day, since they have only tombstones,
-// values that expire, or a context. From an index that may name others too; each entry is what is there now.
-// A damaged record is left out: whoever reads it says so.
-struct TransientStep {
-  std::string after;  // storage key
-  size_t records_max = 1'000;
-};
-struct TransientSlice {
-  struct Entry {
-    std::string storage_key;
-    RecordOutline outline;  // as stored; empty: the key is absent
-  };
-  std::vector<Entry> entries;
-  std::string last;
-  bool at_end = false;
-};
-Result<TransientSlice> transient_slice(Engine& engine, const TransientStep& step);
-
-// Of the index, in Family::kDigests: 't', then the storage key; its value is empty.
-std::string transient_key(std::string_view storage_key);
 
 }  // namespace ringkv

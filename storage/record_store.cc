@@ -7,7 +7,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "storage/engine/lost_ranges.h"
-#include "storage/range_walk.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/record/storage_key.h"
 #include "storage/retired_records.h"
 
@@ -22,6 +22,7 @@ constexpr size_t kContextEntriesKept = 8;
 
 RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Settings& settings)
     : engine_(engine),
+      record_cache_bytes_(settings.record_cache_bytes),
       hasher_(settings.secret),
       actor_(recovered.actor),
       past_boots_(std::move(recovered.past_boots)),
@@ -31,6 +32,8 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       claimed_boots_(claimed_boots(past_boots_, floors_)),
       leaves_(std::move(recovered.leaves.leaves)),
       markers_(std::move(recovered.markers)),
+      bucket_map_(leaves_, recovered.rows ? *std::move(recovered.rows) : RowTable(leaves_)),
+      due_times_(leaves_.partitions()),
       journal_(leaves_, recovered.leaves.end, recovered.leaves.waiting),
       audit_(leaves_, journal_.next_number() - 1),
       heads_(settings.cache_bytes),
@@ -38,6 +41,7 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       open_batch_(engine.new_batch()) {
   for (Partition partition = 0; partition < leaves_.partitions(); ++partition)
     committed_marks_.push_back(floors_.floor(partition).highest_mark());
+  make_room_for_map();
 }
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
@@ -256,7 +260,12 @@ void RecordStore::stage(const Place& place, EncodedRecord record, const RecordHe
   highest_time_ = std::max(highest_time_, record.head.context.highest_time);
   strip_for_disk(place.partition, record);
   open_batch_->put(Family::kData, place.storage_key, *record.bytes);
-  if (record.head.transient) open_batch_->put(Family::kDigests, transient_key(place.storage_key), "");
+  if (record.head.transient) {
+    open_batch_->put(Family::kDigests, transient_key(place.storage_key), transient_value(record.head.due_ms));
+    open_transient_.push_back({place.partition, record.head.due_ms});
+  } else if (before.transient && before.hash != Hash128()) {
+    open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
+  }
   update_leaf(place, before, record.head);
   if (lists_changes_at(place)) list_change(place, record.bytes, before);
   // Gets go first to the owner that puts go to; the others are asked for the head alone.
@@ -287,6 +296,13 @@ void RecordStore::forget_transient(const Place& place) {
   const Result<std::optional<RecordHead>> head = newest_head(place);
   if (!head.ok() || !*head || ((*head)->transient && !(*head)->absent())) return;
   open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
+}
+
+bool RecordStore::renew_transient(const Place& place, const RecordHead& head,
+                                  BatchNumber last_committed_when_asked) {
+  if (changes_->changed_after(place.identity, last_committed_when_asked)) return false;
+  open_batch_->put(Family::kDigests, transient_key(place.storage_key), transient_value(head.due_ms));
+  return true;
 }
 
 void RecordStore::pin(const Place& place, EncodedRecord record) {
@@ -324,7 +340,18 @@ void RecordStore::update_leaf(const Place& place, const RecordHead& before, cons
   leaf.bytes += after.content_bytes - before.content_bytes;
   leaves_.set(place.leaf, leaf);
   markers_.on_change(place.leaf, place.storage_key, before, after);
+  bucket_map_.on_change(place.token, place.storage_key, before, after);
   if (!planted(Plant::kForgetLeaf)) journal_.touch(place.leaf);
+}
+
+// The cache of records shrinks by an eighth for each eighth of its size that the map has taken. It starts
+// empty each time, and stays small until the next boot.
+void RecordStore::make_room_for_map() {
+  const uint64_t eighth = record_cache_bytes_ / 8;
+  const uint64_t taken = std::min(bucket_map_.table().memory_bytes(), record_cache_bytes_);
+  if (eighth == 0 || taken < cache_bytes_given_up_ + eighth) return;
+  cache_bytes_given_up_ = taken / eighth * eighth;
+  records_ = RecordCache(record_cache_bytes_ - cache_bytes_given_up_);
 }
 
 void RecordStore::stage(const MetaRecord& record) {
@@ -346,6 +373,7 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
   const StorageKeyRange range = storage_key_range(partition, partition, leaves_.partitions());
   open_batch_->erase_range(Family::kData, range.lower, range.upper);
   open_batch_->erase_range(Family::kDigests, transient_key(range.lower), transient_key(range.upper));
+  bucket_map_.on_drop(partition);
   if (leaves_.page(partition) != nullptr) {
     for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
       const LeafId id = partition * kLeavesPerPartition + leaf;
@@ -399,6 +427,8 @@ Commit RecordStore::take() {
   open_tokens_.clear();
   commit.storage_keys.swap(open_storage_keys_);
   commit.listed.swap(open_listed_);
+  commit.transient.swap(open_transient_);
+  bucket_map_.on_batch_closed();
   commit.drops_partition = !dropping_.empty();
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
@@ -410,6 +440,12 @@ void RecordStore::committed(const Commit& commit) {
   synced_ = commit.sync;
   changes_->set_committed(commit.number);
   audit_.on_committed(commit.number);
+  bucket_map_.on_committed();
+  make_room_for_map();
+  for (const DueRecord& record : commit.transient) {
+    if (planted(Plant::kExpiryNotLowered) && record.due_ms != 0) continue;
+    due_times_.note(record);
+  }
   for (const auto& [partition, mark] : commit.marks) committed_marks_[partition] = mark;
   mark_commits_ += commit.marks.empty() ? 0 : 1;
   for (const KeyIdentity& key : commit.keys) {

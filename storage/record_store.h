@@ -25,11 +25,13 @@
 
 #include "base/outbox.h"
 #include "base/ring/token.h"
+#include "storage/buckets/bucket_map.h"
 #include "storage/cache/engine_odds.h"
 #include "storage/cache/record_cache.h"
 #include "storage/cache/version_cache.h"
 #include "storage/change_marks.h"
 #include "storage/engine/engine.h"
+#include "storage/expiry/due_times.h"
 #include "storage/floor_table.h"
 #include "storage/merkle/leaf_audit.h"
 #include "storage/merkle/leaf_journal.h"
@@ -61,6 +63,7 @@ struct Commit {
   std::vector<std::string> storage_keys = {};          // the same, unless some were not kept
   ListedChanges listed = {};
   bool drops_partition = false;
+  std::vector<DueRecord> transient = {};
   // If this is set, it runs on the commit thread, and adds to the batch before that is written.
   std::function<Status(Engine&, Batch&)> complete = {};
 };
@@ -68,9 +71,9 @@ struct Commit {
 class RecordStore {
  public:
   struct Settings {
-    std::string secret;        // of the ring description
-    uint64_t cache_bytes = 0;  // for heads of records
-    uint64_t record_cache_bytes = 0;
+    std::string secret;               // of the ring description
+    uint64_t cache_bytes = 0;         // for heads of records
+    uint64_t record_cache_bytes = 0;  // The bucket map takes its memory from these.
   };
   struct CacheStatistics {
     uint64_t head_hits = 0;
@@ -200,6 +203,9 @@ class RecordStore {
   // The index of transient records needn't name the key, unless it has become one since: then nothing
   // happens, nor where only the disk knows.
   void forget_transient(const Place& place);
+  // Fills the time of a record that a worker has read into its entry of that index. Returns false, and does
+  // nothing, if the key may have changed since the worker was asked.
+  bool renew_transient(const Place& place, const RecordHead& head, BatchNumber last_committed_when_asked);
   // Says whether the next changes should fill Commit::storage_keys.
   void keep_storage_keys(bool keeps) { keeps_storage_keys_ = keeps; }
   // From now on, the changes of these buckets fill Commit::listed. They are given by their stored names.
@@ -247,6 +253,9 @@ class RecordStore {
   const CacheStatistics& cache_statistics() const { return cache_statistics_; }
   const LeafTable& leaves() const { return leaves_; }
   const MarkerCounts& markers() const { return markers_; }
+  BucketMap& bucket_map() { return bucket_map_; }
+  const BucketMap& bucket_map() const { return bucket_map_; }
+  DueTimes& due_times() { return due_times_; }
   // The place is about to be read, or written to. Tables of many MiB miss the processor's cache at each key.
   void prefetch(const Place& place) const {
     heads_.prefetch(place.identity);
@@ -271,8 +280,10 @@ class RecordStore {
   bool lists_changes_at(const Place& place) const;
   void list_change(const Place& place, std::shared_ptr<const std::string> bytes, const RecordHead& before);
   void update_leaf(const Place& place, const RecordHead& before, const RecordHead& after);
+  void make_room_for_map();
 
   Engine& engine_;
+  const uint64_t record_cache_bytes_;
   const RecordHasher hasher_;
   const Actor actor_;
   const Floor past_boots_;
@@ -286,10 +297,13 @@ class RecordStore {
   uint64_t mark_commits_ = 0;
   LeafTable leaves_;
   MarkerCounts markers_;
+  BucketMap bucket_map_;
+  DueTimes due_times_;
   LeafJournal journal_;
   LeafAudit audit_;
   VersionCache heads_;
-  RecordCache records_;  // of no key that is pinned
+  RecordCache records_;                // of no key that is pinned
+  uint64_t cache_bytes_given_up_ = 0;  // for the bucket map
   CacheStatistics cache_statistics_;
   // Apart: new keys are soon known to be absent, however much must be read of old ones.
   EngineOdds odds_of_changes_;
@@ -304,6 +318,7 @@ class RecordStore {
   bool keeps_storage_keys_ = false;
   std::set<std::string, std::less<>> listed_buckets_;
   ListedChanges open_listed_;
+  std::vector<DueRecord> open_transient_;
   bool open_sync_ = false;
   bool synced_ = true;         // what a life finds was synced before its boot was
   BatchNumber under_way_ = 0;  // 0: none

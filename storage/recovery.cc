@@ -7,8 +7,8 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/merkle/leaf_sums.h"
-#include "storage/range_walk.h"
 #include "storage/record/storage_key.h"
 #include "storage/retired_records.h"
 
@@ -171,7 +171,9 @@ Result<LeafTable> index_records(Engine& engine, uint32_t partitions) {
     leaves.set(id, leaf);
     markers.on_change(id, cursor->key(), {}, *head);
     if (!head->transient) continue;
-    if (Status status = batches.put(transient_key(cursor->key()), ""); !status.ok()) return status;
+    const Result<RecordOutline> outline = decode_record_outline(cursor->value());
+    const std::string due = transient_value(outline.ok() ? outline->head.due_ms : 0);
+    if (Status status = batches.put(transient_key(cursor->key()), due); !status.ok()) return status;
   }
   if (!cursor->status().ok()) return cursor->status();
   markers.put_changes(leaves, batches.open_batch());

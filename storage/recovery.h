@@ -9,11 +9,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/ids.h"
+#include "storage/buckets/row_table.h"
 #include "storage/engine/engine.h"
 #include "storage/floor_table.h"
 #include "storage/merkle/leaf_journal.h"
@@ -30,6 +32,7 @@ struct RecoveredStore {
   FloorTable floors;
   std::unique_ptr<RetiredBoots> retired;  // The floors refer to it.
   MarkerCounts markers;
+  std::optional<RowTable> rows = {};  // of the bucket map; without them, no partition with records is built
 };
 
 // Returns the past boots that the node still claims by their counters. See FloorTable::outgrow.

@@ -77,7 +77,7 @@ class Walk {
 
   std::unique_ptr<Cursor> open(std::string_view lower, std::string_view upper, Caching caching) {
     return step_.bounds.reverse ? engine_.seek_back(Family::kData, lower, upper, caching)
-                                : engine_.seek_forward(Family::kData, lower, upper, caching);
+                                : seek_records(engine_, step_.ranges, lower, upper, caching);
   }
 
   // Clients read the same part of a group again and again, such as its latest keys.
@@ -129,7 +129,10 @@ class Walk {
       if (leaf < first || leaf > last) break;
       add_to_sums(cursor);
     }
-    for (LeafId leaf = first; leaf <= last; ++leaf) slice_.sums.try_emplace(leaf);
+    for (LeafId leaf = first; leaf <= last; ++leaf) {
+      const Token token = first_token_of(leaf, step_.ring_partitions * kLeavesPerPartition);
+      if (contains_token(step_.ranges, token)) slice_.sums.try_emplace(leaf);
+    }
   }
 
   Status take(std::string_view storage_key, std::string_view bytes) {

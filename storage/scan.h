@@ -8,6 +8,7 @@
 
 #include "base/ring/token.h"
 #include "ringkv/status.h"
+#include "storage/buckets/token_ranges.h"
 #include "storage/engine/engine.h"
 #include "storage/merkle/leaf_sums.h"
 #include "storage/record/record.h"
@@ -27,6 +28,9 @@ struct ScanStep {
   bool sum_leaves = false;
   ScanBounds bounds = {};
   bool whole_intents = false;  // A record with an intent stays whole, even without `values`.
+  // All records of the bucket lie in these. They must be whole leaves for `sum_leaves`. A step in reverse
+  // ignores them.
+  TokenRanges ranges = {kAllTokens};
 };
 
 struct ScanRecord {

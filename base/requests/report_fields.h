@@ -271,6 +271,7 @@ struct Fields<IndexProgress> {
     field(&IndexProgress::keys, {5, "keys"});
     field(&IndexProgress::skipped, {6, "skipped"});
     field(&IndexProgress::skipped_example, {7, "skipped_example", Form::kNullIfEmpty});
+    field(&IndexProgress::failure, {8, "failure", Form::kNullIfEmpty});
   }
 };
 

@@ -271,11 +271,13 @@ struct IndexProgress {
   std::string index;
   bool ready = false;     // The member answers scans of the index.
   double share_done = 0;  // of the build, 0 to 1
-  // The member's build or its latest check has counted these. Later writes don't change them.
+  // Every write keeps these current. During the build, they cover only the keys that it has passed. They
+  // stand still while the member counts again after a ring change or an upgrade.
   uint64_t keys = 0;     // of the bucket
   uint64_t skipped = 0;  // those of them that the index doesn't list
   // Says why one key was skipped. It doesn't name the key in a cluster with TLS.
   std::string skipped_example = {};
+  std::string failure = {};  // Says why the build keeps failing. It is empty if it doesn't.
 };
 
 // All that one node takes in, and how fast it may.

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/check.h"
 #include "base/plants.h"
 #include "base/requests/atomic_codec.h"
 #include "base/requests/atomic_turn.h"
@@ -16,8 +17,8 @@
 namespace ringkv {
 namespace {
 
-constexpr size_t kBytesOfOnePlace = size_t{16} << 10;
 constexpr size_t kPlacesOfLargeRequest = 16;
+constexpr size_t kPlacesWithoutWindow = size_t{1} << 20;
 constexpr size_t kWaitingOverheadBytes = size_t{2} << 10;
 constexpr size_t kSpareEntriesMax = 1024;
 constexpr int kRoundTripsOfRequest = 3;
@@ -108,7 +109,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
   } else {
     const auto& scan = std::get<ClientScan>(request.body);
     describe(scan, "scan", scan.prefix, bytes_of(scan));
-    tracked.weight = kPlacesOfLargeRequest;
+    tracked.weight = kPlacesOfPage;
   }
   return tracked;
 }
@@ -122,9 +123,26 @@ Duration AdmissionGate::round_trip_for(const std::string& bucket, const AskedSco
   return found.ok() && found->is_local() ? site_round_trip_ : round_trip_;
 }
 
-bool AdmissionGate::has_free_place(Time now) {
-  return running_ < window_.places(now) + std::max(stuck_, forwarded_to_stalled_) ||
-         settings_.queue_delay == Duration() || planted(Plant::kAdmitEverything);
+size_t AdmissionGate::unused_places(Time now) {
+  if (settings_.queue_delay == Duration() || planted(Plant::kAdmitEverything)) return kPlacesWithoutWindow;
+  const size_t places = window_.places(now) + std::max(stuck_, forwarded_to_stalled_);
+  return places - std::min(places, running_ + lent_);
+}
+
+// All pages together get at most half of what the clients' requests leave, because their gets may be waiting
+// for a fault.
+size_t AdmissionGate::free_places(Time now) {
+  const size_t unused = unused_places(now);
+  return queue_.size() > 0 || unused <= lent_ ? 0 : (unused - lent_) / 2;
+}
+
+void AdmissionGate::return_places(size_t places) {
+  CHECK(places <= lent_);
+  lent_ -= places;
+}
+
+void AdmissionGate::count_success(size_t places, Time taken_at, Time now) {
+  window_.on_success(places, taken_at, settings_.queue_delay + kRoundTripsOfRequest * round_trip_, now);
 }
 
 void AdmissionGate::count_as_running(Tracked& tracked) {
@@ -302,7 +320,7 @@ void AdmissionGate::fail_all(const Status& why) {
 }
 
 void AdmissionGate::add_to(Metrics& metrics) const {
-  metrics.gauge("admission.running", running_, "Places in the window that running requests take.");
+  metrics.gauge("admission.running", running_ + lent_, "Places in the window that running requests take.");
   metrics.gauge("admission.waiting", queue_.size(), "Requests that wait for admission.");
   metrics.counter("admission.delayed", delayed_, "Requests that could not start at once.");
   metrics.counter("admission.refused", refused_,

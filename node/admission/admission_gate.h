@@ -19,12 +19,13 @@
 #include "node/admission/fair_queue.h"
 #include "node/slow/request_note.h"
 #include "node/slow/slow_log.h"
+#include "replication/protocol/admission_places.h"
 
 namespace ringkv {
 
 class Coordinator;
 
-class AdmissionGate {
+class AdmissionGate final : public AdmissionPlaces {
  public:
   struct Settings {
     Duration queue_delay{};  // With zero, no request waits.
@@ -51,6 +52,11 @@ class AdmissionGate {
   // These two are as in RequestService.
   void drop_reads_of(const Caller& caller, uint64_t connection);
   bool holds_back(uint64_t connection) const;
+
+  size_t free_places(Time now) override;
+  void take_places(size_t places) override { lent_ += places; }
+  void return_places(size_t places) override;
+  void count_success(size_t places, Time taken_at, Time now) override;
 
   void on_tick(Time now);
   // Refuses the waiting requests, and forgets the running ones.
@@ -84,7 +90,8 @@ class AdmissionGate {
 
   Tracked& track(const RequestTicket& ticket, const Caller& caller, const ClientRequest& request);
   Duration round_trip_for(const std::string& bucket, const AskedScope& scope) const;
-  bool has_free_place(Time now);
+  size_t unused_places(Time now);
+  bool has_free_place(Time now) { return unused_places(now) > 0; }
   void count_as_running(Tracked& tracked);
   std::unique_ptr<Waiting> end_wait(Tracked& tracked, Time now);
   void advance();
@@ -108,6 +115,7 @@ class AdmissionGate {
   size_t running_ = 0;
   size_t stuck_ = 0;
   size_t forwarded_to_stalled_ = 0;
+  size_t lent_ = 0;  // The gets of index pages take these places besides.
 
   Time next_look_at_{};
   Duration round_trip_{};  // to the farthest member

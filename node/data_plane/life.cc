@@ -7,6 +7,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "node/data_plane/ring_difference.h"
+#include "storage/buckets/saved_rows.h"
 #include "storage/compaction.h"
 
 namespace ringkv {
@@ -105,7 +106,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                         }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       index_check_({coordinator_.view(), store_, coordinator_.puts_refused(), settings.scrub_interval},
-                   opened.index_state_record),
+                   std::move(opened.indexes)),
       reads_(
           environment.clock,
           [this](std::function<void(Engine&)> work, std::function<void()> then) {
@@ -385,6 +386,8 @@ void Life::on_commit_failed(Status why) {
 
 void Life::on_batch_written(const Commit& commit, Duration took) {
   callbacks_.committed(took);
+  // This comes before the batch's acknowledgements.
+  index_reader_.on_added(index_check_.on_committed(commit.number));
   if (!commit.marks.empty()) withdraw_from_local_reader();  // The next snapshot has the new marks.
 }
 
@@ -398,8 +401,8 @@ void Life::on_committed(const Commit& commit) {
   if (!failed_) subscribers_.on_committed(commit, outbox);
   store_.keep_storage_keys(subscribers_.has_groups());
   replica_.on_committed(commit.number, now, wall_now, outbox);
-  index_check_.on_committed(commit.number);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
+  if (!failed_) map_builder_.on_committed({now, wall_now}, outbox);
   perform(outbox);
   if (!failed_ && !store_.loss().ok()) callbacks_.failed(store_.loss());
   if (!failed_ && has_retired_boot(store_))
@@ -603,6 +606,19 @@ void Life::flush(std::function<void(Status)> done) {
   auto status = std::make_shared<Status>();
   jobs_.run(
       Lane::kCommit, [status](Engine& engine) { *status = engine.flush(); },
+      [status, done = std::move(done)] { done(std::move(*status)); });
+}
+
+// A nearly full disk may have no room for the map. The next start then builds it.
+void Life::save_and_flush(std::function<void(Status)> done) {
+  if (!coordinator_.puts_refused().empty()) return flush(std::move(done));
+  auto status = std::make_shared<Status>();
+  jobs_.run(
+      Lane::kCommit,
+      [status, rows = std::make_shared<const RowTable>(store_.bucket_map().table())](Engine& engine) {
+        *status = save_rows(engine, *rows);
+        if (status->ok()) *status = engine.flush();
+      },
       [status, done = std::move(done)] { done(std::move(*status)); });
 }
 

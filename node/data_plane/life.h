@@ -25,6 +25,7 @@
 #include "node/data_plane/hint_overflow_log.h"
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
+#include "node/data_plane/map_builder.h"
 #include "node/data_plane/pins.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/atomic/atomic_writes.h"
@@ -62,6 +63,9 @@ class Life final : public DataPlane, private Committer::Observer {
     bool spread_gets = true;
     LeafLimits leaf_limits = {};
     ProgramRunner* programs = nullptr;  // It outlives the life.
+    MapLimits map_limits = {};
+    uint64_t erasures_of_index_gap = IndexReader::kErasuresOfGap;  // Only tests change it.
+    AdmissionPlaces* admission = nullptr;                          // If there is one, it outlives the life.
   };
   // What a life tells its node.
   struct Callbacks {
@@ -171,6 +175,7 @@ class Life final : public DataPlane, private Committer::Observer {
     converging_ = false;
     atomic_writes_.stop_repeating();
     index_check_.stop();
+    map_builder_.stop();
     engine_->stop_reclaiming();
   }
 
@@ -182,18 +187,14 @@ class Life final : public DataPlane, private Committer::Observer {
   // Answers everything under way as of unknown outcome, or failed. For a life that ends.
   void fail_all(const Status& why);
 
-  // Everything written so far is put into tables and synced; buffered writes too. For a clean end.
-  void flush(std::function<void(Status)> done);
+  // Saves the bucket map, and puts everything written so far into synced tables. For a clean end.
+  void save_and_flush(std::function<void(Status)> done);
 
   struct DiskSpace {
     uint64_t free_bytes = 0;
     uint64_t size_bytes = 0;
   };
   void measure_disk(std::function<void(DiskSpace)> done);
-  // `work` must only read, and must be bounded. `then` is not called if this life is gone by then.
-  void read_off_loop(std::function<void(Engine&)> work, std::function<void()> then) {
-    jobs_.run(Lane::kRead, std::move(work), std::move(then));
-  }
   // All that was deleted gives its disk back; takes as long as rewriting the store.
   // `done` may be empty. It is not called if the store fails first.
   void reclaim_all(std::function<void(Result<CompactReport>)> done = nullptr);
@@ -208,6 +209,7 @@ class Life final : public DataPlane, private Committer::Observer {
   std::unique_ptr<Engine> release_engine() {
     withdraw_from_local_reader();
     pins_.clear();
+    map_builder_.release_pin();
     return std::move(engine_);
   }
 
@@ -216,6 +218,8 @@ class Life final : public DataPlane, private Committer::Observer {
 
   Boot boot() const { return store_.actor().boot; }
   const RecordStore& store() const { return store_; }
+  BucketMap& bucket_map() { return store_.bucket_map(); }
+  const MapBuilder& map_builder() const { return map_builder_; }
   const Engine& engine() const { return *engine_; }
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
@@ -244,6 +248,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void dispatch(NodeId to, Message& message);
   void handle(Message& message);
   void run_ready();
+  void flush(std::function<void(Status)> done);
   void withdraw_from_local_reader() const;
   void note_if_forwarded(const Message& message) const;
 
@@ -292,14 +297,16 @@ class Life final : public DataPlane, private Committer::Observer {
   Subscribers subscribers_;
   CutKeeper cuts_{coordinator_};
   IndexCheck index_check_;
-  IndexReader index_reader_{coordinator_.view(), store_, wholeness_, index_check_};
-  IndexScans index_scans_{coordinator_};
+  IndexReader index_reader_{{coordinator_.view(), store_, wholeness_, index_check_,
+                             [this] { return pins_.size() > 0; }, settings_.erasures_of_index_gap}};
+  IndexScans index_scans_{coordinator_, settings_.admission};
+  MapBuilder map_builder_{self_, *engine_, store_};
   IndexScrubs index_scrubs_{coordinator_.environment(), index_check_};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
   // The coordinator comes next, because the registers and the watches share its view.
-  const std::array<ProtocolCore*, 11> cores_ = {&cuts_,        &coordinator_,  &registers_,   &atomic_writes_,
+  const std::array<ProtocolCore*, 12> cores_ = {&cuts_,        &coordinator_,  &registers_,   &atomic_writes_,
                                                 &watches_,     &subscribers_,  &index_check_, &index_reader_,
-                                                &index_scans_, &index_scrubs_, &convergence_};
+                                                &index_scans_, &index_scrubs_, &map_builder_, &convergence_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;

@@ -12,7 +12,7 @@ void add_metrics(const Life& life, Metrics& metrics) {
                 "1 while puts are refused because the disk is nearly full.");
   metrics.gauge("disk.stalled", has_stalled_disk(life.disk_fitness()) ? 1 : 0,
                 "1 while the disk hangs or is very slow.");
-  metrics.gauge("store.keys", store.leaves().keys(), "Keys stored here, tombstones included.");
+  metrics.gauge("store.keys", store.leaves().keys(), "Keys stored here, without tombstones.");
   metrics.gauge("store.bytes", store.leaves().bytes(), "Bytes of the records stored here.");
   metrics.counter("store.commits", life.commits(), "Batches written to the disk.");
   metrics.gauge("store.staged_bytes", store.staged_bytes(), "Bytes that wait to be written.");
@@ -38,6 +38,7 @@ void add_metrics(const Life& life, Metrics& metrics) {
   life.registers().add_to(metrics);
   life.atomic_writes().add_to(metrics);
   life.index_check().add_to(metrics);
+  life.map_builder().add_to(metrics);
   metrics.gauge("watch.subscriptions", life.subscribers().size(),
                 "Subscriptions of coordinators that this node keeps as an owner.");
   const Moment moment = life.moment();

@@ -51,6 +51,7 @@ void Pins::hold(NodeId from, const PinRequest& request, Time now, MessageOutbox&
 // The counts leave out a hint whose erasure is only staged. Its target has committed it before the moment.
 void Pins::pin_engine(MessageOutbox& outbox) {
   held_->engine = parts_.engine.pin();
+  held_->rows = parts_.store.bucket_map().table();
   held_->reply.pin = numbers_.next();
   outbox.send(held_->keeper, PinReply(held_->reply));
   for (const auto& [intended, count] : parts_.hints.counts()) held_->reply.hints[intended] = count.hints;
@@ -93,6 +94,7 @@ void Pins::on_opened(Pin& pin, Status status) {
   reply.status = pin.state == State::kDropped ? unavailable("has dropped the moment") : std::move(status);
   pin.state = reply.status.ok() ? State::kOpen : State::kDropped;
   if (reply.status.ok()) {
+    pin.opened->store.bucket_map().adopt(*std::exchange(pin.rows, std::nullopt));
     reply.ring_digest = pin.opened->ring.digest();
     reply.digests =
         pin.opened->digests((planted(Plant::kLiveDigests) ? parts_.store : pin.opened->store).leaves());

@@ -7,6 +7,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -65,6 +66,7 @@ class Pins {
     State state = State::kHeld;
     size_t jobs = 0;                 // A dropped pin stays until no worker uses it.
     std::unique_ptr<Engine> engine;  // It is null until the batch under way is written.
+    std::optional<RowTable> rows;    // of the bucket map at that moment, until `opened` takes them
     std::unique_ptr<PinnedReplica> opened;
   };
 

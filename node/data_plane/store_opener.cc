@@ -17,6 +17,7 @@
 #include "replication/convergence/bucket_eraser.h"
 #include "replication/index/check_state.h"
 #include "replication/ring/placer.h"
+#include "storage/buckets/saved_rows.h"
 #include "storage/loss_recovery.h"
 
 namespace ringkv {
@@ -200,7 +201,8 @@ bool has_two_unclosed_boots(const RecoveredStore& recovered, std::string_view sy
 }
 
 // What comes once engine and ring are there; its CORRUPTION may be a damaged file's.
-Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Actor& self) {
+Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Actor& self,
+                            const MapLimits& map_limits) {
   Engine& engine = *opened.engine;
   const uint32_t partitions = ring.partitions();
   Result<Wholeness> wholeness = read_wholeness(engine, partitions);
@@ -219,6 +221,9 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
     const Status lost_all = lose_log(engine, last_life, ring, *lost_log, *wholeness);
     if (!lost_all.ok()) return lost_all;
   }
+  Result<RowTable> rows = recover_rows(engine, recovered->leaves.leaves, map_limits);
+  if (!rows.ok()) return rows.status();
+  recovered->rows = *std::move(rows);
   Result<RecoveredHints> hints = recover_hints(engine);
   if (!hints.ok()) return hints.status();
   if (!opened.lost.empty()) {
@@ -244,8 +249,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
   if (!sync_progress.ok()) return sync_progress.status();
-  Result<std::string> index_state = read_meta(engine, kIndexStateKey);
-  if (!index_state.ok()) return index_state.status();
+  Result<SavedIndexes> indexes = recover_indexes(engine, *generation);
+  if (!indexes.ok()) return indexes.status();
   // A recovery from damage forgets the batch numbers. That may also have been the last boot, if it crashed
   // early.
   const bool has_lost_numbers =
@@ -274,7 +279,7 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .ballot_ceiling = number_from(*ballot_ceiling),
                      .sync_progress_record = *std::move(sync_progress),
                      .last_batch = last_batch,
-                     .index_state_record = *std::move(index_state)};
+                     .indexes = *std::move(indexes)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.
@@ -285,7 +290,7 @@ struct Attempt {
 };
 
 Attempt try_to_open(const EngineOpener& open_engine, const Actor& self, const Identity& identity,
-                    const Founding& founding, OpenMode mode) {
+                    const Founding& founding, OpenMode mode, const MapLimits& map_limits) {
   std::string log_damage;
   const auto maybe_damaged = [&log_damage](const Status& status) {
     return Attempt{status, status.code() == StatusCode::kCorruption, log_damage};
@@ -297,7 +302,7 @@ Attempt try_to_open(const EngineOpener& open_engine, const Actor& self, const Id
   if (!encoded.ok()) return maybe_damaged(encoded.status());
   Result<RingDescription> ring = check_or_found(*opened->engine, identity, founding, *std::move(encoded));
   if (!ring.ok()) return {ring.status()};
-  Result<OpenedStore> store = recover(*std::move(opened), *std::move(ring), self);
+  Result<OpenedStore> store = recover(*std::move(opened), *std::move(ring), self, map_limits);
   if (!store.ok()) return maybe_damaged(store.status());
   return {std::move(store)};
 }
@@ -349,12 +354,12 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
 }
 
 Result<OpenedStore> open_store(const EngineOpener& open_engine, const Identity& identity, Boot boot,
-                               const Founding& founding, OpenMode mode) {
+                               const Founding& founding, OpenMode mode, const MapLimits& map_limits) {
   const Actor self{identity.node, boot};
-  Attempt attempt = try_to_open(open_engine, self, identity, founding, mode);
+  Attempt attempt = try_to_open(open_engine, self, identity, founding, mode, map_limits);
   if (!attempt.maybe_damage || mode == OpenMode::kSetDamagedAside) return std::move(attempt.opened);
   const std::string log_damage = std::move(attempt.log_damage);
-  attempt = try_to_open(open_engine, self, identity, founding, OpenMode::kSetDamagedAside);
+  attempt = try_to_open(open_engine, self, identity, founding, OpenMode::kSetDamagedAside, map_limits);
   if (attempt.opened.ok() && attempt.opened->log_damage.empty()) attempt.opened->log_damage = log_damage;
   return std::move(attempt.opened);
 }

@@ -7,6 +7,7 @@
 
 #include "base/ring/ring_description.h"
 #include "gossip/greeting.h"
+#include "replication/index/build_state.h"
 #include "replication/replica/wholeness.h"
 #include "storage/engine/data_directory.h"
 #include "storage/engine/engine.h"
@@ -57,13 +58,14 @@ struct OpenedStore {
   std::string sync_progress_record = {};
   // The last batch of the earlier boots. After damage, which has rules of its own, it is the highest number.
   BatchNumber last_batch = 0;
-  std::string index_state_record = {};
+  SavedIndexes indexes = {};
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no
 // ring and none is to be founded, or the founding settings are wrong; else what the engine and recovery say.
 Result<OpenedStore> open_store(const EngineOpener& open_engine, const Identity& identity, Boot boot,
-                               const Founding& founding, OpenMode mode = OpenMode::kPlain);
+                               const Founding& founding, OpenMode mode = OpenMode::kPlain,
+                               const MapLimits& map_limits = {});
 
 Status check_founding(const Identity& identity, const Founding& founding);
 // A ring of one member.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -13,9 +12,13 @@
 namespace ringkv {
 namespace {
 
+// Members of older releases read the first three.
 constexpr const char* kCensusTaken = "census.taken";
 constexpr const char* kCensusShare = "census.share";
 constexpr const char* kCensusEstimated = "census.estimated";
+constexpr const char* kRingPartitions = "census.partitions";
+constexpr const char* kFirstOwned = "census.first_owned";
+constexpr const char* kFirstOwnedChecksum = "census.first_owned_checksum";
 // These are in the order of BucketCounts::Figure.
 constexpr std::array kBucketRateNames = {"reads_per_s", "writes_per_s", "errors_per_s"};
 
@@ -23,18 +26,24 @@ std::string bucket_statistic(std::string_view bucket, std::string_view figure) {
   return cat("bucket.", bucket_label(bucket), ".", figure);
 }
 
-// Copies that are incomplete, or that wait to be dropped, would falsify the cluster's sum.
-std::vector<Partition> complete_own_partitions(const Life& life, NodeId self) {
-  const Ring& ring = life.ring();
-  std::vector<Partition> partitions;
-  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
-    const auto owners = ring.read_list(partition);
-    if (life.wholeness().is_whole(partition) &&
-        std::any_of(owners.begin(), owners.end(),
-                    [&](uint16_t owner) { return ring.member(owner).node == self; }))
-      partitions.push_back(partition);
+std::vector<bool> complete_members(const NodeSight& node) {
+  std::vector<bool> is_complete;
+  for (const Member& member : node.life->ring().description().members) {
+    const PeerState* state = node.member == nullptr ? nullptr : node.member->states().find(member.node);
+    if (member.node == node.identity.node) {
+      is_complete.push_back(node.life->wholeness().incomplete() == 0);
+    } else {
+      is_complete.push_back(state != nullptr && state->incomplete_partitions == 0 &&
+                            node.member->view().is_reachable(member.node));
+    }
   }
-  return partitions;
+  return is_complete;
+}
+
+// Extrapolates a sum to the partitions that the node has yet to count.
+uint64_t with_unbuilt(uint64_t sum, const SizeCoverage& coverage) {
+  if (coverage.counted == 0) return 0;
+  return sum + std::llround(static_cast<double>(sum) * coverage.unbuilt / coverage.counted);
 }
 
 // The statistics of the members, added up.
@@ -45,6 +54,8 @@ class UsageSum {
     if (statistics == nullptr) return unreachable_.push_back(member);
     if (!has_usage(*statistics)) return without_usage_.push_back(member);
     if (statistics->at(kCensusTaken) == 0) counting_.push_back(member);
+    if (const auto partitions = statistics->find(kRingPartitions); partitions != statistics->end())
+      ring_partitions_ = static_cast<uint32_t>(partitions->second);
     for (const auto& [name, value] : *statistics) sums_[name] += value;
   }
 
@@ -62,8 +73,9 @@ class UsageSum {
     }
     // A fraction of a copy means that some partitions were counted more often than others.
     const double copies = sum(kCensusShare);
+    const bool is_estimate = sum(kCensusEstimated) > 0 || copies != std::floor(copies);
     return one_line({{"buckets", rows},
-                     {"estimated", sum(kCensusEstimated) > 0 || copies != std::floor(copies)},
+                     {"estimated", is_estimate && !has_first_owners()},
                      {"partial", !unreachable_.empty() || !without_usage_.empty() || !counting_.empty()},
                      {"unreachable", unreachable_},
                      {"without_usage", without_usage_},
@@ -76,14 +88,20 @@ class UsageSum {
     return found == sums_.end() ? 0 : found->second;
   }
 
+  bool has_first_owners() const {
+    return covers_each_partition_once(sum(kFirstOwned), sum(kFirstOwnedChecksum), ring_partitions_);
+  }
+
   // The members' shares add up to the number of copies that were counted, in all sites.
   Json one_copy(const std::string& bucket, std::string_view figure) const {
+    if (has_first_owners()) return std::llround(sum(bucket_statistic(bucket, cat("first_owned_", figure))));
     const double copies = sum(kCensusShare);
     if (copies == 0) return nullptr;
     return std::llround(sum(bucket_statistic(bucket, figure)) / copies);
   }
 
   Statistics sums_;
+  uint32_t ring_partitions_ = 1;
   std::vector<std::string> unreachable_;
   std::vector<std::string> without_usage_;
   std::vector<std::string> counting_;
@@ -91,117 +109,87 @@ class UsageSum {
 
 }  // namespace
 
-BucketUsage::BucketUsage(const Clock& clock, const BucketCounts& requests, ReadStore read_store)
-    : clock_(clock), requests_(requests), read_store_(std::move(read_store)) {}
-
-void BucketUsage::count_if_outdated(const NodeSight& node) {
-  is_wanted_for_limits_ = false;
-  if (!node.why_not_ready.empty()) return;
+const SizeCoverage& BucketUsage::update_coverage(const NodeSight& node) {
   const Life& life = *node.life;
-  const uint64_t now_ms = life.moment().wall_now / 1000;
-  if (counting_in_ == life.boot()) return;
-  if (last_ && last_->boot == life.boot() && last_->commits == life.commits() &&
-      now_ms < last_->census.first_expiry_ms)
-    return;
-
-  const Time began_at = clock_.now();
-  const std::vector<Partition> partitions = complete_own_partitions(life, node.identity.node);
-  const double share = static_cast<double>(partitions.size()) / life.ring().partitions();
-  const auto result = std::make_shared<std::optional<Result<BucketCensus>>>();
-  counting_in_ = life.boot();
-  read_store_([result, plan = plan_census(life.store().leaves(), partitions),
-               now_ms](Engine& engine) { result->emplace(take_census(engine, plan, now_ms)); },
-              [this, result, began_at, share, boot = life.boot(), commits = life.commits()] {
-                const Time now = clock_.now();
-                paused_until_ = now + std::max<Duration>(kPauseMin, kPauseFactor * (now - began_at));
-                counting_in_.reset();
-                fresh_until_ = began_at + kLimitsCensusInterval;
-                review_at_ = now;
-                last_.reset();
-                if (Result<BucketCensus>& census = **result; census.ok())
-                  last_ = Counted{*std::move(census), share, boot, commits};
-              });
+  return counted_.update({life.ring(), life.store().actor(), life.wholeness(), complete_members(node)},
+                         map_());
 }
 
-std::optional<BucketSizes> BucketUsage::review_limits(const NodeSight& node) {
-  const Time now = clock_.now();
-  review_at_ = now + kPauseMin;
+BucketTotals BucketUsage::totals_of(const BucketDescription& bucket) const {
+  return map_().table().totals(bucket.stored_name());
+}
+
+std::optional<BucketSizes> BucketUsage::review_limits(const NodeSight& node, Time now) {
+  review_at_ = now + kLimitsInterval;
   if (!node.why_not_ready.empty()) return std::nullopt;
   const RingDescription& ring = node.life->ring().description();
   if (!ring.has_limited_bucket()) return BucketSizes();
-  is_wanted_for_limits_ = now >= fresh_until_;
-  // A census from before the first limit may be of any age, so it doesn't count once the store has changed.
-  if (!last_ || (now >= std::max(fresh_until_, paused_until_) && last_->commits != node.life->commits()))
-    return std::nullopt;
+  const SizeCoverage& coverage = update_coverage(node);
   BucketSizes sizes;
   for (const BucketDescription& bucket : ring.buckets) {
-    if (bucket.max_bytes != 0) sizes[bucket.stored_name()] = bytes_of_one_copy(bucket);
+    if (bucket.max_bytes == 0) continue;
+    sizes[bucket.stored_name()] = std::llround(bytes_at_least(totals_of(bucket), coverage));
   }
   return sizes;
 }
 
-uint64_t BucketUsage::bytes_of_one_copy(const BucketDescription& bucket) const {
-  if (!last_ || last_->share <= 0) return 0;
-  return static_cast<uint64_t>(std::round(last_->census.bytes_at_least(bucket.stored_name(), last_->share)));
-}
-
-BucketCensus::Size BucketUsage::size_of(const BucketDescription& bucket) const {
-  if (!last_) return {};
-  const auto found = last_->census.sizes.find(bucket.stored_name());
-  if (found == last_->census.sizes.end()) return {};
-  return {std::round(found->second.keys), std::round(found->second.bytes),
-          std::round(found->second.expiring_keys)};
-}
-
 void BucketUsage::add_metrics(const NodeSight& node, Metrics& metrics) {
-  wanted_until_ = clock_.now() + kInterestLasts;
-  std::vector<std::pair<std::string, BucketCensus::Size>> series = {{std::string(kOtherBucketsLabel), {}}};
+  std::vector<std::pair<std::string, RowCounts>> series = {{std::string(kOtherBucketsLabel), {}}};
   std::vector<std::pair<std::string, double>> used = {{std::string(kOtherBucketsLabel), 0}};
-  if (last_ && node.life != nullptr) {
+  SizeCoverage coverage;
+  if (node.life != nullptr) {
+    coverage = update_coverage(node);
     for (const BucketDescription& bucket : node.life->ring().description().buckets) {
-      const BucketCensus::Size size = size_of(bucket);
+      const BucketTotals totals = totals_of(bucket);
       if (bucket.max_bytes != 0)
-        used.emplace_back(bucket_label(bucket.name), static_cast<double>(bytes_of_one_copy(bucket)) /
+        used.emplace_back(bucket_label(bucket.name), std::round(bytes_at_least(totals, coverage)) /
                                                          static_cast<double>(bucket.max_bytes));
       if (requests_.slot_of(bucket.name) == BucketCounts::kOtherSlot) {
-        series.front().second.keys += size.keys;
-        series.front().second.bytes += size.bytes;
+        series.front().second += totals.copies;
       } else {
-        series.emplace_back(bucket_label(bucket.name), size);
+        series.emplace_back(bucket_label(bucket.name), totals.copies);
       }
     }
   }
-  const auto add = [&](const std::string& name, double BucketCensus::Size::*figure, std::string_view help) {
-    for (const auto& [label, size] : series)
-      metrics.gauge(name, static_cast<uint64_t>(size.*figure), help).labels = {{"bucket", label}};
+  const auto add = [&](const std::string& name, uint64_t RowCounts::*figure, std::string_view help) {
+    for (const auto& [label, counts] : series)
+      metrics.gauge(name, with_unbuilt(counts.*figure, coverage), help).labels = {{"bucket", label}};
   };
-  add("ringkv_bucket_keys", &BucketCensus::Size::keys,
-      "Live keys of the bucket on this node, at the last census.");
-  add("ringkv_bucket_bytes", &BucketCensus::Size::bytes,
-      "Bytes of the bucket's live keys and their values on this node.");
+  add("ringkv_bucket_keys", &RowCounts::keys, "Keys of the bucket on this node.");
+  add("ringkv_bucket_bytes", &RowCounts::bytes, "Bytes of the bucket's keys and their values on this node.");
   for (const auto& [label, ratio] : used) {
     auto& gauge = metrics.gauge("ringkv_bucket_limit_used_ratio", 0,
                                 "This node's estimate of the bucket's size, divided by its limit.");
     gauge.labels = {{"bucket", label}};
     gauge.value = ratio;
   }
-  metrics.gauge("ringkv_bucket_sizes_estimated", last_ && last_->census.is_estimate ? 1 : 0,
-                "1 if the keys and bytes by bucket come from a sample.");
+  metrics.gauge("ringkv_bucket_sizes_estimated", coverage.unbuilt > 0 ? 1 : 0,
+                "1 while the node is still counting the keys and bytes by bucket.");
 }
 
-void BucketUsage::add_statistics(const Life& life, Metrics& metrics) {
-  wanted_until_ = clock_.now() + kInterestLasts;
+void BucketUsage::add_statistics(const NodeSight& node, Metrics& metrics) {
+  const SizeCoverage& coverage = update_coverage(node);
   const auto add = [&metrics](const std::string& name, double value, std::string_view help) {
     metrics.gauge(name, 0, help).value = value;
   };
-  add(kCensusTaken, last_ ? 1 : 0, "1 if this node has counted its keys by bucket.");
-  add(kCensusShare, last_ ? last_->share : 0, "The share of all partitions that the census covers.");
-  add(kCensusEstimated, last_ && last_->census.is_estimate ? 1 : 0, "1 if the census read a sample.");
-  for (const BucketDescription& bucket : life.ring().description().buckets) {
+  metrics.gauge(kCensusTaken, coverage.unbuilt == 0 ? 1 : 0,
+                "1 if this node has counted its keys by bucket.");
+  add(kCensusShare, coverage.share(), "The share of all partitions that those counts cover.");
+  metrics.gauge(kCensusEstimated, coverage.unbuilt > 0 ? 1 : 0, "1 while those counts are incomplete.");
+  metrics.gauge(kRingPartitions, coverage.ring_partitions, "The partitions of the ring.");
+  metrics.gauge(kFirstOwned, coverage.first_owned, "Counted partitions whose first complete owner is here.");
+  add(kFirstOwnedChecksum, coverage.first_owned_checksum, "A checksum of their numbers.");
+  for (const BucketDescription& bucket : node.life->ring().description().buckets) {
     const size_t slot = requests_.slot_of(bucket.name);
-    if (const BucketCensus::Size size = size_of(bucket); size.keys > 0 || slot != BucketCounts::kOtherSlot) {
-      add(bucket_statistic(bucket.name, "keys"), size.keys, "Live keys at the last census.");
-      add(bucket_statistic(bucket.name, "bytes"), size.bytes, "Their bytes.");
+    const BucketTotals totals = totals_of(bucket);
+    const auto add_count = [&](std::string_view figure, uint64_t value, std::string_view help) {
+      metrics.gauge(bucket_statistic(bucket.name, figure), value, help);
+    };
+    if (totals.copies.keys > 0 || slot != BucketCounts::kOtherSlot) {
+      add_count("keys", totals.copies.keys, "Keys in the counted partitions.");
+      add_count("bytes", totals.copies.bytes, "Their bytes.");
+      add_count("first_owned_keys", totals.first_owned.keys, "Keys whose first complete owner is here.");
+      add_count("first_owned_bytes", totals.first_owned.bytes, "Their bytes.");
     }
     if (slot == BucketCounts::kOtherSlot) continue;
     for (size_t figure = 0; figure < kBucketRateNames.size(); ++figure)
@@ -210,11 +198,12 @@ void BucketUsage::add_statistics(const Life& life, Metrics& metrics) {
   }
 }
 
-BucketCensus::Size BucketUsage::estimate_of_one_copy(const BucketDescription& bucket) {
-  wanted_until_ = clock_.now() + kInterestLasts;
-  if (!last_ || last_->share == 0) return {};
-  const BucketCensus::Size size = size_of(bucket);
-  return {size.keys / last_->share, size.bytes / last_->share, size.expiring_keys / last_->share};
+BucketUsage::KeyEstimate BucketUsage::estimate_of_one_copy(const NodeSight& node,
+                                                           const BucketDescription& bucket) {
+  const double share = update_coverage(node).share();
+  if (share == 0) return {};
+  const RowCounts counts = totals_of(bucket).copies;
+  return {static_cast<double>(counts.keys) / share, static_cast<double>(counts.expiring_keys) / share};
 }
 
 bool has_usage(const Statistics& statistics) { return statistics.contains(kCensusTaken); }

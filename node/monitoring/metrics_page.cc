@@ -11,6 +11,7 @@
 
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
+#include "node/doors/bucket_counts.h"
 #include "node/monitoring/views.h"
 #include "ringkv/version.h"
 
@@ -72,7 +73,7 @@ std::vector<RenamedFamily> renamed_families() {
       {"last_backup_timestamp_seconds",
        "When the latest finished backup of all buckets began, or 0.",
        {{"backup.last_started_s"}}},
-      {"keys", "Keys stored on this node, tombstones included.", {{"store.keys"}}},
+      {"keys", "Keys stored on this node, without tombstones.", {{"store.keys"}}},
       {"data_bytes", "Bytes of the records stored on this node.", {{"store.bytes"}}},
       {"oldest_blocked_tombstone_seconds",
        "Age of the oldest tombstone or expired value that can't be erased yet.",
@@ -200,6 +201,21 @@ void add_members(const NodeSight& node, Metrics& metrics) {
       "How long this node has lacked writes that anti-entropy found on the member.");
 }
 
+// A cluster without indexes has none of these metrics.
+void add_indexes(const NodeSight& node, Metrics& metrics) {
+  if (node.life == nullptr) return;
+  const std::vector<IndexProgress> indexes = node.life->index_check().progress();
+  const auto add = [&](const std::string& name, auto figure, std::string_view help) {
+    for (const IndexProgress& index : indexes) {
+      metrics.gauge(name, index.*figure, help).labels = {{"bucket", bucket_label(index.bucket)},
+                                                         {"index", index.index}};
+    }
+  };
+  add("ringkv_index_ready", &IndexProgress::ready, "1 once this node has built the index.");
+  add("ringkv_index_keys", &IndexProgress::keys, "Keys of the index's bucket on this node.");
+  add("ringkv_index_skipped_keys", &IndexProgress::skipped, "Those of them that the index doesn't list.");
+}
+
 // A cluster with one site has none of these metrics. Their label is not `site`, because many targets have
 // a label of that name, and Prometheus would rename this one.
 void add_sites(const NodeSight& node, Metrics& metrics) {
@@ -261,6 +277,7 @@ void MetricsPage::add_to(Metrics& metrics, const NodeSight& node, Statistics las
   add_ring(metrics, node);
   add_members(node, metrics);
   add_sites(node, metrics);
+  add_indexes(node, metrics);
   add_renamed(std::move(figures), metrics);
   metrics.histogram("ringkv_commit_duration_seconds", {}, commit_durations_,
                     "Time to write one batch to the disk, with its sync.");

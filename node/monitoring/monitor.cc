@@ -37,7 +37,7 @@ void gather_quorum(const HttpCallPtr& call, const std::vector<std::string>& /*me
 Monitor::Monitor(Sources sources, HttpRoutes& routes)
     : sources_(std::move(sources)),
       history_(sources_.requests),
-      usage_(sources_.clock, sources_.requests.by_bucket(), sources_.read_store),
+      usage_(sources_.requests.by_bucket(), sources_.bucket_map),
       quorum_response_(sources_.clock, gather_quorum),
       history_response_(sources_.clock, history_gatherer(sources_.clock)),
       usage_response_(sources_.clock, gather_usage) {
@@ -83,10 +83,9 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
 void Monitor::on_tick(Time now) {
   history_.on_tick({now, sources_.clock.wall_now()});
   if (usage_.must_review_limits(now)) {
-    if (std::optional<BucketSizes> sizes = usage_.review_limits(sources_.node()))
+    if (std::optional<BucketSizes> sizes = usage_.review_limits(sources_.node(), now))
       sources_.set_bucket_sizes(*std::move(sizes));
   }
-  if (usage_.may_count(now)) usage_.count_if_outdated(sources_.node());
 }
 
 void Monitor::serve_readiness(const HttpCallPtr& call) {
@@ -122,7 +121,7 @@ Metrics Monitor::metrics() {
 
 void Monitor::add_statistics(Metrics& metrics) {
   const NodeSight node = sources_.node();
-  usage_.add_statistics(*node.life, metrics);
+  usage_.add_statistics(node, metrics);
   add_peer_statistics(node, metrics);
 }
 

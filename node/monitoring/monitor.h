@@ -29,7 +29,7 @@ class Monitor {
     std::function<std::vector<std::string>()> why_not_caught_up;  // It is only called while the node serves.
     std::function<Statistics()> lasting_statistics;               // of the node's parts that outlive a boot
     std::function<void(Metrics&)> add_host_metrics;  // of the process and its event loop; may be empty
-    BucketUsage::ReadStore read_store;               // It is only called while the node serves.
+    BucketUsage::GetMap bucket_map;
     std::function<std::vector<LoggedWarning>()> recent_warnings;  // may be empty
     std::function<void(BucketSizes)> set_bucket_sizes;            // It is only called while the node serves.
   };
@@ -41,7 +41,10 @@ class Monitor {
 
   void on_tick(Time now);
   MetricsPage& page() { return page_; }
-  BucketUsage& usage() { return usage_; }
+  // The node's store must be open.
+  BucketUsage::KeyEstimate estimate_keys(const BucketDescription& bucket) {
+    return usage_.estimate_of_one_copy(sources_.node(), bucket);
+  }
 
   Metrics metrics();
   // Adds the figures by bucket and by member to those of `kvctl stats`. The node must be serving.

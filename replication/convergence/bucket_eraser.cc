@@ -13,7 +13,8 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kEraserRetryPause = std::chrono::seconds(1);
-constexpr uint32_t kSavesPerWalk = 64;  // each costs a sync
+constexpr uint32_t kSavesPerWalk = 64;    // each costs a sync
+constexpr size_t kEraserSeeksMax = 1024;  // A slice ends sooner.
 
 // Returns the first partition that is not known to be clear of the buckets dropped up to `drop_epoch`.
 Partition saved_position(std::string_view saved, uint64_t drop_epoch) {
@@ -56,12 +57,31 @@ bool BucketEraser::owns(Partition partition) const {
   return environment_.view.ring().is_owner(environment_.view.self(), partition);
 }
 
+std::vector<std::string> BucketEraser::dropped_buckets() const {
+  const RingDescription& ring = environment_.view.ring().description();
+  std::vector<std::string> buckets = environment_.store.bucket_map().table().buckets();
+  std::erase_if(buckets, [&ring](const std::string& bucket) { return !ring.has_dropped(bucket); });
+  return buckets;
+}
+
+TokenRanges BucketEraser::ranges_in(Partition partition, const std::vector<std::string>& buckets,
+                                    std::string_view after) {
+  return environment_.store.bucket_map().find({.buckets = buckets,
+                                               .partitions = {&partition, 1},
+                                               .from = token_at(after),
+                                               .records_wanted = kEraserSeeksMax});
+}
+
 // A partition that this node no longer owns must not be written to. It stays on the list until it has been
 // dropped as a whole, because the node may come to own it again before that.
 void BucketEraser::walk_next_partition(Time now, MessageOutbox& outbox) {
   auto next = left_.begin();
-  while (next != left_.end() && !owns(*next))
-    next = environment_.store.has_anything_of(*next) ? std::next(next) : left_.erase(next);
+  const std::vector<std::string> dropped = dropped_buckets();
+  while (next != left_.end()) {
+    const bool is_clear = ranges_in(*next, dropped, "").empty();
+    if (!is_clear && owns(*next)) break;
+    next = is_clear ? left_.erase(next) : std::next(next);
+  }
   save_position(outbox);
   if (next == left_.end()) return retry_later(now);
   walk_ = Walk{.partition = *next};
@@ -76,6 +96,7 @@ void BucketEraser::read_on(MessageOutbox& outbox) {
   step.leaves.set();
   step.after = walk_->after;
   step.records = false;
+  step.ranges = ranges_in(walk_->partition, dropped_buckets(), walk_->after);
   outbox.send(environment_.settings.self, ReadRange{walk_->ticket, std::move(step)});
 }
 

@@ -1,8 +1,8 @@
 // Erases the records of dropped buckets from this node's store.
 //
-// A bucket's keys are spread over all partitions, so after each drop the eraser walks the whole store once, a
-// slice at a time. Nobody reads those records meanwhile, and the replica stores no new ones. The position is
-// saved, so that the walk resumes after a restart.
+// A bucket's keys are spread over all partitions, so after each drop the eraser visits every partition once.
+// It reads only where the bucket map has records of dropped buckets. Nobody reads those records meanwhile,
+// and the replica stores no new ones. The position is saved, so that the walk resumes after a restart.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/statistics/metrics.h"
 #include "replication/convergence/convergence_environment.h"
@@ -48,6 +49,8 @@ class BucketEraser {
   void start_at(Partition first);
   bool owns(Partition partition) const;
   void walk_next_partition(Time now, MessageOutbox& outbox);
+  std::vector<std::string> dropped_buckets() const;
+  TokenRanges ranges_in(Partition partition, const std::vector<std::string>& buckets, std::string_view after);
   void read_on(MessageOutbox& outbox);
   void advance(Time now, MessageOutbox& outbox);
   void retry_later(Time now);

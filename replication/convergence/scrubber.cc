@@ -76,6 +76,7 @@ void Scrubber::begin_partition(MessageOutbox& outbox) {
   look_ = Look();
   look_->partition = *next_;
   look_->leaves.set();
+  look_->tally.emplace(environment_.view.ring().partitions());
   for (Waiting& waiting : waiting_) waiting.begun = true;
   next_ = (*next_ + 1) % environment_.view.ring().partitions();
   begin_look(outbox);
@@ -136,6 +137,7 @@ void Scrubber::take(const RangeEntry& entry) {
   if (look_->number == 1) {
     change_reports([](ScrubReport& report) { ++report.records; });
     check_content(entry);
+    look_->tally->add(entry.storage_key, entry.head);
   }
   const std::optional<StorageKeyParts> parts = parse_storage_key(entry.storage_key);
   if (!parts) return report_problem(cat("record under ", display_key(entry.storage_key), " has no key"));
@@ -159,6 +161,8 @@ void Scrubber::check_content(const RangeEntry& entry) {
 }
 
 void Scrubber::end_look(MessageOutbox& outbox) {
+  if (look_->number == 1 && !environment_.store.bucket_map().verify(look_->partition, *look_->tally))
+    report_problem(cat("partition ", look_->partition, ": its bucket map was wrong, and has been corrected"));
   LeafSet again, suspected;
   uint32_t wrong = 0;
   for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {

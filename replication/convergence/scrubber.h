@@ -46,13 +46,14 @@ class Scrubber {
     Partition partition = 0;
     int number = 1;
     LeafSet leaves;
-    LeafPage noted{};          // as they were when it began
-    LeafPage found{};          // of the records read so far
-    LeafSet suspected;         // by the look before,
-    LeafPage found_before{};   // which found this
-    BatchNumber awaited = 0;   // to be committed first; 0: it reads
-    std::string after;         // storage key of the last record read
-    RequestNumber ticket = 0;  // of the read under way; 0: none
+    LeafPage noted{};                     // as they were when it began
+    LeafPage found{};                     // of the records read so far
+    LeafSet suspected;                    // by the look before,
+    LeafPage found_before{};              // which found this
+    BatchNumber awaited = 0;              // to be committed first; 0: it reads
+    std::string after;                    // storage key of the last record read
+    RequestNumber ticket = 0;             // of the read under way; 0: none
+    std::optional<PartitionTally> tally;  // It has the records of the first look, for the bucket map.
   };
 
   // Who waits for a scrub of all partitions: from the next one on, once round.

@@ -13,9 +13,10 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kTurnPause = std::chrono::milliseconds(200);
-// After a turn, for each record that stayed: some fifteen times what it takes to look at one. Or a million
-// values with a time to live would be read over and over without a pause.
+// After a turn, the sweeper rests about fifteen times as long as it took to read what stays.
 constexpr Duration kRestPerRecord = std::chrono::microseconds(100);
+constexpr Duration kRestPerEntry = std::chrono::microseconds(5);
+constexpr Duration kRestPerMebibyte = std::chrono::milliseconds(20);
 constexpr Duration kRestMax = std::chrono::minutes(10);
 constexpr Duration kIdlePause = std::chrono::seconds(60);
 constexpr Duration kErasurePatience = std::chrono::seconds(1);  // behind other changes of its key
@@ -23,13 +24,6 @@ constexpr Duration kIntentReadTimeout = std::chrono::seconds(3);
 // Each compaction flushes the store and occupies a read worker.
 constexpr Duration kLeafReclaimPause = std::chrono::seconds(10);
 constexpr uint64_t kSkewBoundMs = 5000;
-
-// When all of it has run out; 0: it is no value that expires.
-uint64_t expiry_of(const RecordOutline& outline) {
-  uint64_t expiry = 0;
-  for (const Version& version : outline.versions) expiry = std::max(expiry, version.expires_at_ms);
-  return expiry;
-}
 
 }  // namespace
 
@@ -40,56 +34,88 @@ void Sweeper::tick(Moment moment, MessageOutbox& outbox) {
                         refusal(unavailable("purge: timed out; it continues in the background")), outbox);
     return true;
   });
-  if (!is_settled() && std::exchange(environment_.floors_raised, false)) due_ = true;
-  if (last_.next_expiry_ms && time_trusted_ && milliseconds(moment.wall_now) >= *last_.next_expiry_ms)
-    due_ = true;
+  // Every round raises floors, even an equal one. That frees nothing if all values have yet to expire.
+  const DueTimes& due_times = environment_.store.due_times();
+  if (due_times.has_due_now() && std::exchange(environment_.floors_raised, false)) due_ = true;
   if (!under_way_) {
-    const Duration rest = std::min(kRestMax, kRestPerRecord * static_cast<int64_t>(last_.records));
-    const bool idle = purges_.empty() && moment.now < next_turn_at_ + (due_ ? rest : rest + kIdlePause);
-    if (moment.now >= next_turn_at_ && !idle) begin_turn(outbox);
+    if (due_times.first_expiry_ms() <= expired_until_ms(moment)) due_ = true;
+    const bool idle = purges_.empty() && moment.now < next_turn_at_ + (due_ ? rest() : rest() + kIdlePause);
+    if (moment.now >= next_turn_at_ && !idle) begin_turn(moment, outbox);
     return;
   }
   if (ticket_ != 0) return;
   settle_erasures(moment.now);
   if (!erasures_.empty()) return;
-  if (!at_end_) return read_on(outbox);
+  if (!at_end_) return read_on(moment, outbox);
   end_turn(moment.now);
   reclaim_if_due(moment.now, outbox);
   answer_purges({}, outbox);
 }
 
-// Every round raises floors, even an equal one. That can free nothing if the last turn left only values that
-// have yet to expire, and nothing was written since.
-bool Sweeper::is_settled() const {
-  return last_.records == last_.unexpired && last_.committed == environment_.store.last_committed();
+// Values that expire up to this time may go.
+uint64_t Sweeper::expired_until_ms(Moment moment) const {
+  const uint64_t now_ms = milliseconds(moment.wall_now);
+  return time_trusted_ && now_ms > kSkewBoundMs ? now_ms - kSkewBoundMs - 1 : 0;
 }
 
-void Sweeper::begin_turn(MessageOutbox& outbox) {
+Duration Sweeper::rest() const {
+  const Duration of_records = kRestPerRecord * static_cast<int64_t>(last_.records);
+  const Duration of_entries = kRestPerEntry * static_cast<int64_t>(last_.not_due);
+  const Duration of_bytes = kRestPerMebibyte * static_cast<int64_t>(last_.record_bytes >> 20);
+  return std::min(kRestMax, of_records + of_entries + of_bytes);
+}
+
+// The bucket map counts the entries of the partitions that are skipped. Unbuilt ones are therefore read.
+void Sweeper::begin_turn(Moment moment, MessageOutbox& outbox) {
+  const RowTable& rows = environment_.store.bucket_map().table();
+  for (Partition partition = 0; partition < rows.partitions(); ++partition) {
+    if (!rows.is_built(partition)) keep_due(partition);
+  }
+  partitions_ = environment_.store.due_times().take_due(expired_until_ms(moment));
+  found_ = {};
+  auto next_read = partitions_.begin();
+  for (Partition partition = 0; partition < rows.partitions(); ++partition) {
+    if (next_read != partitions_.end() && *next_read == partition) {
+      ++next_read;
+      continue;
+    }
+    const RowCounts& counts = rows.counts(partition);
+    found_.skipped += counts.records - counts.keys + counts.expiring_keys;
+  }
   due_ = false;
   under_way_ = true;
   at_end_ = false;
   ++turn_;
-  found_ = {};
-  found_.committed = environment_.store.last_committed();
   position_.clear();
-  read_on(outbox);
+  read_on(moment, outbox);
 }
 
-void Sweeper::read_on(MessageOutbox& outbox) {
+void Sweeper::read_on(Moment moment, MessageOutbox& outbox) {
+  TransientStep step{.after = position_,
+                     .ranges = {},
+                     .ring_partitions = environment_.view.ring().partitions(),
+                     .expired_until_ms = expired_until_ms(moment)};
+  for (const Partition partition : partitions_)
+    append_range(tokens_of_partition(partition, step.ring_partitions), step.ranges);
   ticket_ = environment_.next_number();
-  outbox.send(environment_.settings.self, ReadTransient{ticket_, {.after = position_}});
+  read_after_ = environment_.store.last_committed();
+  outbox.send(environment_.settings.self, ReadTransient{ticket_, std::move(step)});
 }
 
 bool Sweeper::on(TransientRead& read, Moment moment, MessageOutbox& outbox) {
   if (read.ticket != ticket_) return false;
   ticket_ = 0;
   if (!read.status.ok()) {
+    for (const Partition partition : partitions_) keep_due(partition);
     under_way_ = false;
     next_turn_at_ = moment.now + kTurnPause;
     answer_purges(read.status, outbox);
     return true;
   }
   for (const TransientSlice::Entry& entry : read.slice.entries) look_at(entry, moment, outbox);
+  for (const DueRecord& record : read.slice.first_not_due) environment_.store.due_times().note(record);
+  found_.not_due += read.slice.not_due;
+  found_.record_bytes += read.slice.record_bytes;
   position_ = std::move(read.slice.last);
   at_end_ = read.slice.at_end;
   return true;
@@ -103,8 +129,16 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   const RecordHead& head = entry.outline.head;
   if (head.absent() || !head.transient) return environment_.store.forget_transient(place);
   if (environment_.view.ring().description().has_dropped(parts->bucket)) return;  // see BucketEraser
+  // An older release has left the entry empty, or the record was written again after the entry was read.
+  if (head.due_ms > expired_until_ms(moment)) {
+    ++found_.not_due;
+    if (entry.due_ms != head.due_ms && !environment_.store.renew_transient(place, head, read_after_))
+      keep_due(place.partition);
+    return environment_.store.due_times().note({place.partition, head.due_ms});
+  }
   ++found_.records;
-  const uint64_t expiry = expiry_of(entry.outline);
+  const bool is_of_register = !entry.outline.versions.empty() && is_proposal(entry.outline.versions.front());
+  if (is_of_register) keep_due(place.partition);
   if (!entry.outline.versions.empty() && has_intent(entry.outline.versions.front()) &&
       !(head.marker && planted(Plant::kRetireIntent))) {
     // A get makes the proposer settle the intent, if its coordinator doesn't. The reply is ignored.
@@ -114,29 +148,17 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
                                           {std::string(parts->bucket), std::string(parts->key)},
                                           kIntentReadTimeout});
   }
-  if (expiry != 0 && is_proposal(entry.outline.versions.front())) {
-    if (expiry == kMarkerExpiryMs || has_expired(expiry, moment))
-      ask_to_retire({std::string(parts->bucket), std::string(parts->key), std::move(place)}, head, moment.now,
-                    outbox);
-    return;
+  if (is_of_register && entry.outline.versions.front().expires_at_ms != 0) {
+    return ask_to_retire({std::string(parts->bucket), std::string(parts->key), std::move(place)}, head,
+                         moment.now, outbox);
   }
   if (is_blocked(place.partition, head)) {
     ++found_.blocked;
-    return;
+    return keep_due(place.partition);
   }
-  if (expiry != 0 && !has_expired(expiry, moment)) return;
   erasures_.push_back(
-      {place, head.dots, expiry != 0, moment.now, bucket_separator(parts->bucket).has_value()});
+      {place, head.dots, head.due_ms != 0, moment.now, bucket_separator(parts->bucket).has_value()});
   outbox.send(environment_.settings.self, EraseRecord{std::move(place), entry.storage_key});
-}
-
-// If it has not, this notes when to look again.
-bool Sweeper::has_expired(uint64_t expiry, Moment moment) {
-  const uint64_t goes_at = expiry + kSkewBoundMs + 1;
-  if (time_trusted_ && milliseconds(moment.wall_now) >= goes_at) return true;
-  found_.next_expiry_ms = std::min(found_.next_expiry_ms.value_or(goes_at), goes_at);
-  ++found_.unexpired;
-  return false;
 }
 
 // Only the first owner asks, so that the owners don't compete. A former owner may hold a version with a lower
@@ -150,7 +172,9 @@ void Sweeper::ask_to_retire(RegisterName name, const RecordHead& head, Time now,
   if (view.ring().description().change || !(is_handed_over_ || planted(Plant::kRetireBeforeHandover)) ||
       !std::all_of(owners.begin(), owners.end(), is_reachable)) {
     ++found_.blocked;
-    if (!head.marker && bucket_separator(name.bucket)) ask_to_mark(std::move(name), head, now, outbox);
+    const BucketDescription* bucket = view.ring().description().find_stored_bucket(name.bucket);
+    const bool has_limit = bucket_separator(name.bucket) || (bucket != nullptr && bucket->max_bytes != 0);
+    if (!head.marker && has_limit) ask_to_mark(std::move(name), head, now, outbox);
     return;
   }
   if (owners.front() != view.self()) return;
@@ -158,8 +182,8 @@ void Sweeper::ask_to_retire(RegisterName name, const RecordHead& head, Time now,
   outbox.send(view.self(), RegisterRetire{std::move(name)});
 }
 
-// An expired value counts towards its group's limit, and a marker doesn't. The round of a get replaces the
-// value with a marker, and needs only a majority. Its reply is ignored.
+// An expired value counts towards the limits of its group and its bucket, and a marker doesn't. The round of
+// a get replaces the value with a marker, and needs only a majority. Its reply is ignored.
 void Sweeper::ask_to_mark(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   std::vector<NodeId> owners = view.owners_of(name.place.partition);
@@ -198,10 +222,14 @@ void Sweeper::settle_erasures(Time now) {
       // An owner refuses to vote. The markers are left alone until the members next report, so that they
       // don't hold up the turn.
       if (erasure.is_retirement) is_handed_over_ = false;
+      keep_due(erasure.place.partition);
       return true;
     }
     const Result<std::optional<RecordHead>> head = store.newest_head(erasure.place);
-    if (!head.ok()) return true;
+    if (!head.ok()) {
+      keep_due(erasure.place.partition);
+      return true;
+    }
     if (!*head) return false;
     if (!(*head)->absent()) return (*head)->dots != erasure.dots;
     if (erasure.is_retirement) return true;
@@ -274,7 +302,8 @@ std::string Sweeper::blocked_text(const Actor& actor, const Blocked& blocked) co
 }
 
 void Sweeper::add_to(Metrics& metrics, WallMicros wall_now) const {
-  metrics.gauge("transient.records", last_.records, "Tombstones and expiring values at the last sweep.");
+  metrics.gauge("transient.records", last_.records + last_.not_due + last_.skipped,
+                "Tombstones and expiring values at the last sweep.");
   metrics.gauge("transient.blocked", last_.blocked,
                 "Tombstones and expired values that can't be erased yet.");
   uint64_t oldest_s = 0;

@@ -2,9 +2,10 @@
 // context lies under this node's own floor (docs/internals/versions.md). It asks nobody. A delete marker or
 // an expired value of a consistent bucket must first be retired by its proposer.
 //
-// Walks the index of transient records, a step at a time, a whole turn again whenever floors have been raised
-// or values have expired; each record goes through its key's latch at the replica, and the next step waits
-// for those of the one before. Remembers what is blocked: for `stats`, and for the closing of ended lives.
+// It walks the index of transient records, a step at a time, whenever floors have been raised or values have
+// expired. A turn reads only the partitions that have work, and there only the records that are due. Each
+// record goes through its key's latch at the replica, and the next step waits for those of the one before.
+// The sweeper remembers what is blocked, for `stats` and for the closing of ended boots.
 #pragma once
 
 #include <cstdint>
@@ -60,11 +61,12 @@ class Sweeper {
     bool is_retirement = false;
   };
 
-  bool is_settled() const;
-  void begin_turn(MessageOutbox& outbox);
-  void read_on(MessageOutbox& outbox);
+  uint64_t expired_until_ms(Moment moment) const;
+  Duration rest() const;
+  void begin_turn(Moment moment, MessageOutbox& outbox);
+  void read_on(Moment moment, MessageOutbox& outbox);
   void look_at(const TransientSlice::Entry& entry, Moment moment, MessageOutbox& outbox);
-  bool has_expired(uint64_t expiry, Moment moment);
+  void keep_due(Partition partition) { environment_.store.due_times().note({partition}); }
   void ask_to_retire(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox);
   void ask_to_mark(RegisterName name, const RecordHead& head, Time now, MessageOutbox& outbox);
   bool is_blocked(Partition partition, const RecordHead& head);
@@ -81,7 +83,9 @@ class Sweeper {
   Time next_turn_at_{};
   bool under_way_ = false;
   uint64_t turn_ = 0;
-  uint64_t ticket_ = 0;  // of the read under way; 0: none
+  uint64_t ticket_ = 0;                // of the read under way; 0: none
+  BatchNumber read_after_ = 0;         // the last commit before that read
+  std::vector<Partition> partitions_;  // that this turn reads
   std::string position_;
   bool at_end_ = false;
   std::vector<Erasure> erasures_;  // of the last step, not through yet
@@ -90,12 +94,12 @@ class Sweeper {
 
   // Of the turn under way, and of the one before.
   struct Found {
-    uint64_t records = 0;
+    uint64_t records = 0;  // that were read
+    uint64_t record_bytes = 0;
+    uint64_t not_due = 0;  // entries whose records were not read
+    uint64_t skipped = 0;  // entries in the partitions that were not read
     uint64_t blocked = 0;
     uint64_t erased = 0;
-    uint64_t unexpired = 0;
-    std::optional<BatchNumber> committed;  // the last batch that was on disk when the turn began
-    std::optional<uint64_t> next_expiry_ms;
     std::map<Actor, Blocked> blocked_by;
     std::map<NodeId, std::map<Partition, VersionVector>> unvouched;
   };

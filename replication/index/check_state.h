@@ -3,8 +3,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/bytes.h"
 
 namespace ringkv {
 
@@ -16,17 +19,17 @@ enum class CheckWalk : uint8_t { kNone = 0, kEntries = 1, kRecords = 2 };
 struct IndexCounts {
   uint64_t keys = 0;
   uint64_t skipped = 0;
-  std::string skipped_key = {};  // one of those, as display_key() quotes it
+  std::string skipped_key = {};  // one of those, as display_key() quotes it; it may be empty
   std::string why_skipped = {};
-
-  void add(const IndexCounts& more);
 
   friend bool operator==(const IndexCounts&, const IndexCounts&) = default;
 };
 
+void write_index_counts(const IndexCounts& counts, ByteWriter& out);
+IndexCounts read_index_counts(ByteReader& in);
+
 struct CheckState {
-  std::map<uint64_t, IndexCounts> counting;  // It has the id of every index, with the counts of this walk.
-  std::map<uint64_t, IndexCounts> ready;     // It has the built indexes, with the counts of the last walk.
+  std::map<uint64_t, IndexCounts> ready;  // It has the built indexes, with their counts when it was saved.
   CheckWalk walk = CheckWalk::kNone;
   std::string position;               // The walk goes on at this key.
   CheckWalk then = CheckWalk::kNone;  // Another check follows, and begins with this walk.
@@ -36,7 +39,7 @@ struct CheckState {
 };
 
 std::string encode_check_state(const CheckState& state);
-// Damaged bytes give the empty state, so that every index is built again.
-CheckState decode_check_state(std::string_view bytes);
+// Damaged bytes give nothing, so that every index is built again.
+std::optional<CheckState> decode_check_state(std::string_view bytes);
 
 }  // namespace ringkv

@@ -1,9 +1,7 @@
 #include "replication/index/check_step.h"
 
-#include <algorithm>
 #include <memory>
 
-#include "base/text.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -20,10 +18,10 @@ class CheckStep {
   CheckStep(Engine& engine, const IndexedBuckets& buckets, const CheckState& state, CheckFindings& findings)
       : engine_(engine), buckets_(buckets), state_(state), findings_(findings) {}
 
-  Status run() {
+  Status run(const TokenRanges& ranges) {
     const bool of_records = state_.walk == CheckWalk::kRecords;
-    const std::unique_ptr<Cursor> cursor =
-        engine_.seek(of_records ? Family::kData : Family::kIndexes, state_.position, "");
+    const std::unique_ptr<Cursor> cursor = of_records ? seek_records(engine_, ranges, state_.position, "")
+                                                      : engine_.seek(Family::kIndexes, state_.position, "");
     for (; cursor->valid() && bytes_ < kBytesOfStep && findings_.suspects.size() < kSuspectsOfStep;
          cursor->next()) {
       bytes_ += cursor->key().size() + cursor->value().size();
@@ -39,20 +37,10 @@ class CheckStep {
     const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
     const auto named = parts ? buckets_.find(parts->bucket) : buckets_.end();
     if (!parts || named == buckets_.end()) return {};
-    const BucketDescription& bucket = named->second;
-    const std::vector<ValueFields> values = values_in_record(bucket, record);
-    if (values.empty()) return {};
-    const IndexEntries entries = entries_of(bucket, values, storage_key);
-    bool is_building = false;
-    for (const IndexDescription& index : bucket.indexes) {
-      count(index, parts->key, values.front(), entries);
-      is_building = is_building || !state_.ready.contains(index.id);
-    }
-    if (is_building) {
-      if (!entries.empty()) findings_.suspects.push_back({std::string(storage_key), ""});
-      return {};
-    }
-    for (const std::string& entry : entries) {
+    bytes_ += kBytesOfStep / kRecordsOfCheckStep;
+    const DueEntries due(named->second, storage_key, record);
+    for (const std::string& entry : due.entries) {
+      if (!state_.ready.contains(index_of_entry(entry))) continue;
       std::string value;
       const Result<Lookup> found = engine_.get_in_passing(Family::kIndexes, entry, value);
       if (!found.ok()) return found.status();
@@ -60,17 +48,6 @@ class CheckStep {
       if (*found == Lookup::kAbsent) findings_.suspects.push_back({std::string(storage_key), entry});
     }
     return {};
-  }
-
-  void count(const IndexDescription& index, std::string_view key, const ValueFields& value,
-             const IndexEntries& entries) {
-    IndexCounts& counts = findings_.counts[index.id];
-    ++counts.keys;
-    const std::string prefix = entry_prefix(index.id);
-    const auto first = entries.lower_bound(prefix);
-    if ((first != entries.end() && first->starts_with(prefix)) || counts.skipped++ > 0) return;
-    counts.skipped_key = display_key(key);
-    counts.why_skipped = value.why_skipped(index);
   }
 
   Status check_entry(std::string_view entry) {
@@ -103,8 +80,8 @@ class CheckStep {
 }  // namespace
 
 Status run_check_step(Engine& engine, const IndexedBuckets& buckets, const CheckState& state,
-                      CheckFindings& findings) {
-  return CheckStep(engine, buckets, state, findings).run();
+                      const TokenRanges& ranges, CheckFindings& findings) {
+  return CheckStep(engine, buckets, state, findings).run(ranges);
 }
 
 }  // namespace ringkv

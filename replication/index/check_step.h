@@ -1,7 +1,6 @@
 // One step of the check of the indexes. It runs on a worker, only reads, and reads a bounded amount.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -10,14 +9,16 @@
 
 namespace ringkv {
 
+// A step ends before it has seen so many records of indexed buckets.
+inline constexpr size_t kRecordsOfCheckStep = 1024;
+
 struct CheckFindings {
   std::vector<IndexSuspect> suspects;
-  std::map<uint64_t, IndexCounts> counts;  // by the id of the index
-  std::string next;                        // The walk goes on at this key. It is empty at the end.
+  std::string next;  // The walk goes on at this key. It is empty at the end.
 };
 
-// Goes on with the state's walk.
+// Goes on with the state's walk. A walk of the records reads only `ranges`.
 Status run_check_step(Engine& engine, const IndexedBuckets& buckets, const CheckState& state,
-                      CheckFindings& findings);
+                      const TokenRanges& ranges, CheckFindings& findings);
 
 }  // namespace ringkv

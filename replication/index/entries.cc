@@ -1,8 +1,11 @@
 #include "replication/index/entries.h"
 
+#include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "base/plants.h"
+#include "base/text.h"
 #include "replication/atomic/intent.h"
 #include "replication/index/terms.h"
 #include "storage/record/record_codec.h"
@@ -27,6 +30,15 @@ void add_value_of(const BucketDescription& bucket, const Version& version, std::
           : ValueFields::of_typed(bucket.indexes, value.type, value.entries, bucket.is_consistent()));
 }
 
+bool has_entry_in(const IndexDescription& index, const IndexEntries& entries) {
+  const auto first = entries.lower_bound(entry_prefix(index.id));
+  return first != entries.end() && index_of_entry(*first) == index.id;
+}
+
+std::string displayed_key_in(std::string_view storage_key) {
+  return display_key(parse_storage_key(storage_key).value_or(StorageKeyParts()).key);
+}
+
 }  // namespace
 
 std::string entry_prefix(uint64_t index) {
@@ -34,6 +46,8 @@ std::string entry_prefix(uint64_t index) {
   ByteWriter(prefix).u64(__builtin_bswap64(index));
   return prefix;
 }
+
+uint64_t index_of_entry(std::string_view entry) { return __builtin_bswap64(ByteReader(entry).u64()); }
 
 std::vector<ValueFields> values_in_record(const BucketDescription& bucket, std::string_view record) {
   std::vector<ValueFields> values;
@@ -73,6 +87,34 @@ IndexEntries entries_of(const BucketDescription& bucket, const std::vector<Value
     }
   }
   return entries;
+}
+
+DueEntries::DueEntries(const BucketDescription& bucket, std::string_view storage_key, std::string_view record)
+    : values(values_in_record(bucket, record)),
+      entries(entries_of(bucket, values, storage_key)),
+      record_bytes(record.size()) {}
+
+std::string DueEntries::entry_value() const { return {static_cast<char>(std::bit_width(record_bytes))}; }
+
+void DueEntries::add_to(const IndexDescription& index, std::string_view storage_key,
+                        IndexCounts& counts) const {
+  if (values.empty()) return;
+  ++counts.keys;
+  if (has_entry_in(index, entries)) return;
+  ++counts.skipped;
+  if (!counts.skipped_key.empty()) return;
+  counts.skipped_key = displayed_key_in(storage_key);
+  counts.why_skipped = values.front().why_skipped(index);
+}
+
+// The cause stays when its key goes, because other skipped keys probably share it.
+void DueEntries::take_from(const IndexDescription& index, std::string_view storage_key,
+                           IndexCounts& counts) const {
+  if (values.empty()) return;
+  counts.keys -= std::min<uint64_t>(counts.keys, 1);
+  if (has_entry_in(index, entries)) return;
+  counts.skipped -= std::min<uint64_t>(counts.skipped, 1);
+  if (counts.skipped_key == displayed_key_in(storage_key)) counts.skipped_key.clear();
 }
 
 std::optional<EntryTarget> target_of_entry(const IndexDescription& index, std::string_view entry) {

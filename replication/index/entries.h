@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/ring/ring_description.h"
+#include "replication/index/check_state.h"
 #include "replication/index/value_fields.h"
 
 namespace ringkv {
@@ -25,6 +26,7 @@ using IndexEntries = std::set<std::string, std::less<>>;
 
 // Every entry of the index begins with these bytes.
 std::string entry_prefix(uint64_t index);
+uint64_t index_of_entry(std::string_view entry);
 
 // Returns each value that a get might show: all siblings, and the values before and after an intent. A record
 // that can't be decoded has none.
@@ -36,6 +38,22 @@ std::optional<std::string> entry_of(const IndexDescription& index, const ValueFi
 // Returns the entries in all indexes of the bucket.
 IndexEntries entries_of(const BucketDescription& bucket, const std::vector<ValueFields>& values,
                         std::string_view storage_key);
+
+// The entries that a record should have, and what it adds to the counts of the indexes.
+struct DueEntries {
+  DueEntries() = default;
+  // The bucket must outlive this object.
+  DueEntries(const BucketDescription& bucket, std::string_view storage_key, std::string_view record);
+
+  std::string entry_value() const;
+  // A key counts if it has a value. It is skipped if none of its values has an entry in the index.
+  void add_to(const IndexDescription& index, std::string_view storage_key, IndexCounts& counts) const;
+  void take_from(const IndexDescription& index, std::string_view storage_key, IndexCounts& counts) const;
+
+  std::vector<ValueFields> values;
+  IndexEntries entries;
+  size_t record_bytes = 0;
+};
 
 struct EntryTarget {
   Token token = 0;

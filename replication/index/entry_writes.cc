@@ -1,74 +1,89 @@
 #include "replication/index/entry_writes.h"
 
-#include <bit>
-
 #include "base/plants.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
 namespace {
 
-std::string entry_value(const DueEntries& due) {
-  return {static_cast<char>(std::bit_width(due.record_bytes))};
+Status correct_entries(Engine& engine, IndexBatch& work, Batch& batch) {
+  for (const IndexSuspect& suspect : work.suspects) {
+    const Result<DueEntries> due = read_due_entries(engine, *work.buckets, suspect.storage_key);
+    if (!due.ok()) return due.status();
+    std::string value;
+    const Result<Lookup> found = engine.get(Family::kIndexes, suspect.entry, value);
+    if (!found.ok()) return found.status();
+    const bool is_stored = *found == Lookup::kFound;
+    if (is_stored == due->entries.contains(suspect.entry) && !planted(Plant::kIndexTrustsWorker)) continue;
+    ++work.corrections;
+    if (is_stored) {
+      batch.erase(Family::kIndexes, suspect.entry);
+      continue;
+    }
+    batch.put(Family::kIndexes, suspect.entry, due->entry_value());
+    if (planted(Plant::kRepairKeepsGap)) continue;
+    work.added.push_back(suspect.entry);
+  }
+  return {};
 }
 
-DueEntries due_entries(const IndexedBuckets& buckets, const std::string& storage_key,
-                       std::string_view record) {
-  const auto bucket = buckets.find(bucket_in(storage_key));
-  if (bucket == buckets.end()) return {};
-  return {entries_of(bucket->second, values_in_record(bucket->second, record), storage_key), record.size()};
+// An entry that stays is not written again. If a build has yet to write it, the build's walk will.
+void renew_entries(const DueEntries& before, const DueEntries& after, IndexBatch& work, Batch& batch) {
+  for (const std::string& entry : before.entries) {
+    if (!after.entries.contains(entry)) batch.erase(Family::kIndexes, entry);
+  }
+  const std::string value = after.entry_value();
+  for (const std::string& entry : after.entries) {
+    if (before.entries.contains(entry) && value == before.entry_value()) continue;
+    batch.put(Family::kIndexes, entry, value);
+    work.added.push_back(entry);
+  }
+}
+
+Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
+  for (const auto& [storage_key, change] : work.changes) {
+    const auto named = work.buckets->find(bucket_in(storage_key));
+    if (named == work.buckets->end()) continue;
+    const BucketDescription& bucket = named->second;
+    const Result<DueEntries> before =
+        change.was_absent ? DueEntries() : read_due_entries(engine, *work.buckets, storage_key);
+    if (!before.ok()) return before.status();
+    const DueEntries after = change.bytes ? DueEntries(bucket, storage_key, *change.bytes) : DueEntries();
+    renew_entries(*before, after, work, batch);
+    for (const IndexDescription& index : bucket.indexes) {
+      BuildState& state = work.states.at(index.id);
+      if (!state.has_counted(storage_key) && !planted(Plant::kIndexCountsAhead)) continue;
+      before->take_from(index, storage_key, state.counts);
+      after.add_to(index, storage_key, state.counts);
+    }
+  }
+  return {};
 }
 
 }  // namespace
 
 Result<DueEntries> read_due_entries(Engine& engine, const IndexedBuckets& buckets,
                                     const std::string& storage_key) {
-  if (storage_key.empty()) return DueEntries();
+  const auto bucket = storage_key.empty() ? buckets.end() : buckets.find(bucket_in(storage_key));
+  if (bucket == buckets.end()) return DueEntries();
   std::string record;
   const Result<Lookup> found = engine.get_in_passing(Family::kData, storage_key, record);
   if (!found.ok()) return found.status();
-  return *found == Lookup::kFound ? due_entries(buckets, storage_key, record) : DueEntries();
+  return *found == Lookup::kFound ? DueEntries(bucket->second, storage_key, record) : DueEntries();
 }
 
-Result<uint64_t> correct_entries(Engine& engine, const IndexedBuckets& buckets,
-                                 const std::vector<IndexSuspect>& suspects, Batch& batch) {
-  uint64_t corrections = 0;
-  for (const IndexSuspect& suspect : suspects) {
-    const Result<DueEntries> due = read_due_entries(engine, buckets, suspect.storage_key);
-    if (!due.ok()) return due.status();
-    if (suspect.entry.empty()) {
-      for (const std::string& entry : due->entries) batch.put(Family::kIndexes, entry, entry_value(*due));
-      continue;
-    }
-    std::string value;
-    const Result<Lookup> found = engine.get(Family::kIndexes, suspect.entry, value);
-    if (!found.ok()) return found.status();
-    const bool is_stored = *found == Lookup::kFound;
-    if (is_stored == due->entries.contains(suspect.entry) && !planted(Plant::kIndexTrustsWorker)) continue;
-    ++corrections;
-    is_stored ? batch.erase(Family::kIndexes, suspect.entry)
-              : batch.put(Family::kIndexes, suspect.entry, entry_value(*due));
-  }
-  return corrections;
-}
-
-// An entry that stays is not written again. If a build has yet to write it, the build's walk finds it
-// missing.
-Status renew_entries(Engine& engine, const IndexedBuckets& buckets, const ListedChanges& changes,
-                     Batch& batch) {
-  for (const auto& [storage_key, change] : changes) {
-    const Result<DueEntries> before =
-        change.was_absent ? DueEntries() : read_due_entries(engine, buckets, storage_key);
-    if (!before.ok()) return before.status();
-    const DueEntries after = change.bytes ? due_entries(buckets, storage_key, *change.bytes) : DueEntries();
-    for (const std::string& entry : before->entries) {
-      if (!after.entries.contains(entry)) batch.erase(Family::kIndexes, entry);
-    }
-    const std::string value = entry_value(after);
-    for (const std::string& entry : after.entries) {
-      if (!before->entries.contains(entry) || value != entry_value(*before))
-        batch.put(Family::kIndexes, entry, value);
-    }
+// The changes come last, because the corrections and the step go by the records before the batch.
+Status complete_batch(Engine& engine, IndexBatch& work, Batch& batch) {
+  const BuildStates before = work.states;
+  if (Status status = correct_entries(engine, work, batch); !status.ok()) return status;
+  const auto stepped = work.step ? work.buckets->find(work.step->bucket) : work.buckets->end();
+  if (stepped != work.buckets->end())
+    work.step_status = take_build_step(engine, *work.step, stepped->second, work.states, batch);
+  if (Status status = apply_changes(engine, work, batch); !status.ok()) return status;
+  for (const auto& [index, state] : work.states) {
+    const bool must_write = state != before.at(index) || state.is_outdated || work.step;
+    if (must_write)
+      batch.put(Family::kMeta, build_state_key(index), encode_build_state(state, work.generation));
   }
   return {};
 }

@@ -1,11 +1,14 @@
-// Adds the changes of index entries to a batch. This runs on the commit thread, where no other write can come
-// between its reads and the batch. Nothing else decides an entry.
+// Adds the changes of index entries and of their counts to a batch. This runs on the commit thread, where no
+// other write can come between its reads and the batch. Nothing else decides an entry.
 #pragma once
 
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "replication/index/build_step.h"
 #include "replication/index/entries.h"
 #include "storage/record_store.h"
 
@@ -14,22 +17,26 @@ namespace ringkv {
 // A worker has seen an entry that seems to be missing or stray. A write may have explained that since.
 struct IndexSuspect {
   std::string storage_key;  // It is empty if the entry belongs to no index.
-  std::string entry;        // If it is empty, all entries of the record are written.
+  std::string entry;
 };
 
-// Returns the number of suspect entries that were wrong.
-Result<uint64_t> correct_entries(Engine& engine, const IndexedBuckets& buckets,
-                                 const std::vector<IndexSuspect>& suspects, Batch& batch);
+// The work of one batch. The loop fills it in, and reads it again after the commit.
+struct IndexBatch {
+  std::shared_ptr<const IndexedBuckets> buckets;
+  std::vector<IndexSuspect> suspects = {};
+  ListedChanges changes = {};
+  std::optional<BuildStep> step = {};
+  BuildStates states = {};  // It has all indexes of the buckets of the changes and of the step.
+  uint64_t generation = 0;
 
-// Call this second, because the corrections go by the records before the batch.
-Status renew_entries(Engine& engine, const IndexedBuckets& buckets, const ListedChanges& changes,
-                     Batch& batch);
-
-// The entries that a record should have.
-struct DueEntries {
-  IndexEntries entries;
-  size_t record_bytes = 0;
+  // The commit thread sets these, and updates `states`.
+  uint64_t corrections = 0;             // the suspects that were wrong
+  std::vector<std::string> added = {};  // new entries, except those of builds
+  Status step_status = {};
 };
+
+Status complete_batch(Engine& engine, IndexBatch& work, Batch& batch);
+
 // Reads the record. A worker may call this too.
 Result<DueEntries> read_due_entries(Engine& engine, const IndexedBuckets& buckets,
                                     const std::string& storage_key);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/security/redaction.h"
 #include "base/text.h"
 #include "replication/protocol/arrival.h"
 #include "ringkv/admin_reports.h"
@@ -14,46 +15,67 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kPauseAfterFailedStep = std::chrono::seconds(1);
+constexpr uint32_t kFailuresToReport = 3;  // of a build, in a row
+
+// With TLS, the role monitor may see this text and no key.
+std::string skipped_example(const IndexCounts& counts, bool hides_keys) {
+  if (counts.skipped == 0) return "";
+  if (counts.skipped_key.empty()) return cat("one key was skipped, because ", counts.why_skipped);
+  return cat(hides_keys ? "one key" : "key " + counts.skipped_key, " is skipped, because ",
+             counts.why_skipped);
+}
 
 }  // namespace
 
-IndexCheck::IndexCheck(const Parts& parts, std::string_view saved)
-    : parts_(parts), state_(decode_check_state(saved)) {
-  adopt_indexes();
-  note_ready();
+IndexCheck::IndexCheck(const Parts& parts, SavedIndexes saved)
+    : parts_(parts),
+      state_(saved.check.value_or(CheckState())),
+      builds_(parts.view, parts.store, saved.generation) {
+  adopt_indexes(std::move(saved.builds));
+  // After damage, older entries may be back.
+  if (saved.check || builds_.all().empty()) return;
+  ask_for(CheckWalk::kEntries);
+  save();
 }
 
 void IndexCheck::set_ring(const Ring& /*ring*/, Moment /*moment*/, MessageOutbox& /*outbox*/) {
-  adopt_indexes();
+  adopt_indexes({});
 }
 
-void IndexCheck::adopt_indexes() {
+void IndexCheck::adopt_indexes(BuildStates saved) {
   auto buckets = std::make_shared<IndexedBuckets>();
   std::set<std::string, std::less<>> names;
-  std::set<uint64_t> added;
-  std::map<uint64_t, IndexCounts> dropped = state_.counting;
+  std::set<uint64_t> dropped;
+  for (const auto& [id, state] : saved) dropped.insert(id);
+  for (const auto& [id, counts] : state_.ready) dropped.insert(id);
+  for (const auto& [id, build] : builds_.all()) dropped.insert(id);
+  bool has_added = false;
   for (const BucketDescription& bucket : parts_.view.ring().description().buckets) {
     if (bucket.indexes.empty()) continue;
     buckets->emplace(bucket.stored_name(), bucket);
     names.insert(bucket.stored_name());
     for (const IndexDescription& index : bucket.indexes) {
-      if (dropped.erase(index.id) == 0) added.insert(index.id);
+      dropped.erase(index.id);
+      if (builds_.all().contains(index.id)) continue;
+      has_added = true;
+      const auto ready = state_.ready.find(index.id);
+      builds_.add(index.id, {.bucket = bucket.stored_name(),
+                             .state = std::move(saved[index.id]),
+                             .is_ready = ready != state_.ready.end(),
+                             .last_counts = ready == state_.ready.end() ? IndexCounts() : ready->second});
     }
   }
   buckets_ = std::move(buckets);
   parts_.store.list_changes_of(std::move(names));
-  if (added.empty() && dropped.empty()) return;
+  if (!has_added && dropped.empty()) return;
 
-  for (const auto& [id, counts] : dropped) {
+  for (const uint64_t id : dropped) {
     parts_.store.stage_erasure(Family::kIndexes, entry_prefix(id), entry_prefix(id + 1));
     dropped_.insert(id);
-    state_.counting.erase(id);
-    state_.ready.erase(id);
+    builds_.drop(id);
   }
-  for (const uint64_t id : added) state_.counting[id] = {};
   ++restarts_;
-  if (!added.empty()) begin(CheckWalk::kRecords);
-  if (state_.counting.empty()) state_ = {};
+  if (builds_.all().empty()) state_ = {};
   save();
 }
 
@@ -62,62 +84,66 @@ void IndexCheck::begin(CheckWalk walk) {
   state_.walk = walk;
   state_.position.clear();
   if (state_.then <= walk) state_.then = CheckWalk::kNone;
-  for (auto& [id, counts] : state_.counting) counts = {};
 }
 
-// A walk under way is finished first, so that a long ring change can't keep a build from ending.
+// A walk under way is finished first, so that a long ring change can't keep a check from ending.
 void IndexCheck::ask_for(CheckWalk walk) {
   if (state_.walk == CheckWalk::kNone) return begin(walk);
   state_.then = std::max(state_.then, walk);
 }
 
-// The next step waits for this batch. It therefore sees every record that was staged without its entries.
+// The next step waits for this batch, and so for the corrections of the last step.
 void IndexCheck::save() {
+  state_.ready.clear();
+  for (const auto& [id, build] : builds_.all()) {
+    if (build.is_ready) state_.ready.emplace(id, build.counts());
+  }
   parts_.store.stage(Family::kMeta, kIndexStateKey, encode_check_state(state_));
   awaited_ = parts_.store.open_batch();
 }
 
-void IndexCheck::note_ready() {
-  ready_.clear();
-  for (const auto& [id, counts] : state_.ready) ready_.insert(id);
+void IndexCheck::stop() {
+  is_stopped_ = true;
+  builds_.stop();
 }
 
 void IndexCheck::on_batch_closed(Commit& commit) {
-  if (state_.counting.empty()) return;
+  if (builds_.all().empty()) return;
   // No range covers the entries of a partition, so only a walk finds them.
   if (commit.drops_partition && !planted(Plant::kIndexKeepsDropped)) {
     ask_for(CheckWalk::kEntries);
     commit.batch->put(Family::kMeta, kIndexStateKey, encode_check_state(state_));
     awaited_ = commit.number;
   }
-  if (commit.listed.empty() && suspects_.empty()) return;
-  corrections_of_batch_ = std::make_shared<uint64_t>(0);
-  std::vector<IndexSuspect> suspects = std::exchange(suspects_, {});
-  if (planted(Plant::kIndexEntriesLater)) {
-    for (auto& [storage_key, change] : commit.listed) {
-      change.bytes = nullptr;
-      suspects_.push_back({storage_key, ""});
-      save();
-    }
-  }
-  commit.complete = [buckets = buckets_, suspects = std::move(suspects), changes = std::move(commit.listed),
-                     corrections = corrections_of_batch_](Engine& engine, Batch& batch) {
-    const Result<uint64_t> corrected = correct_entries(engine, *buckets, suspects, batch);
-    if (!corrected.ok()) return corrected.status();
-    *corrections = *corrected;
-    return renew_entries(engine, *buckets, changes, batch);
+  if (planted(Plant::kIndexEntriesLater)) delay_changes(commit);
+  if (commit.listed.empty() && suspects_.empty() && !builds_.has_waiting_step() && !commit.drops_partition)
+    return;
+  under_way_ = std::make_shared<IndexBatch>(IndexBatch{
+      .buckets = buckets_, .suspects = std::exchange(suspects_, {}), .changes = std::move(commit.listed)});
+  builds_.on_batch_closed(commit, *under_way_);
+  commit.complete = [work = under_way_](Engine& engine, Batch& batch) {
+    return complete_batch(engine, *work, batch);
   };
 }
 
-void IndexCheck::on_committed(BatchNumber batch) {
-  if (corrections_of_batch_) corrections_ += *std::exchange(corrections_of_batch_, nullptr);
-  if (awaited_ == 0 || batch < awaited_) return;
-  awaited_ = 0;
-  note_ready();
+// This is only for a planted fault.
+void IndexCheck::delay_changes(Commit& commit) {
+  commit.listed.swap(delayed_);
+  for (auto& [storage_key, change] : delayed_) change.was_absent = true;
+  if (!delayed_.empty()) save();
+}
+
+std::vector<std::string> IndexCheck::on_committed(BatchNumber batch) {
+  if (batch >= awaited_) awaited_ = 0;
+  const std::shared_ptr<IndexBatch> work = std::move(under_way_);
+  if (work == nullptr) return {};
+  corrections_ += work->corrections;
+  if (builds_.on_committed(*work)) save();
+  return std::move(work->added);
 }
 
 bool IndexCheck::run() {
-  if (state_.counting.empty()) return false;
+  if (builds_.all().empty()) return false;
   ask_for(CheckWalk::kRecords);
   save();
   return true;
@@ -132,32 +158,42 @@ void IndexCheck::reclaim_dropped(MessageOutbox& outbox) {
 }
 
 Time IndexCheck::tick_due_at() const {
-  return state_.walk == CheckWalk::kNone || !can_step() ? Time::max() : Time::min();
+  const bool has_work = state_.walk != CheckWalk::kNone || !builds_.is_idle();
+  return has_work && can_step() ? Time::min() : Time::max();
 }
 
-// Each tick begins at most one step.
+// Each tick begins at most one step of the builds, and one of the check.
 void IndexCheck::tick(Moment moment, MessageOutbox& outbox) {
   if (!dropped_.empty() && awaited_ == 0 && !is_stopped_) reclaim_dropped(outbox);
-  if (state_.counting.empty() || !can_step()) return;
+  if (builds_.all().empty() || !can_step()) return;
+  builds_.tick(moment.now, outbox);
   const auto interval_ms =
       static_cast<uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(parts_.interval).count());
   // A clock that was far ahead at the last check must not put off the next one.
   const uint64_t now_ms = milliseconds(moment.wall_now);
+  if (state_.checked_ms == 0) state_.checked_ms = now_ms;  // A new index needs no check yet.
   const uint64_t apart_ms = std::max(now_ms, state_.checked_ms) - std::min(now_ms, state_.checked_ms);
   if (is_done() && interval_ms != 0 && apart_ms >= interval_ms) {
     begin(CheckWalk::kRecords);
     save();
   }
-  const bool awaits = awaited_ != 0 && !(planted(Plant::kIndexCheckEarly) && suspects_.empty());
-  if (state_.walk != CheckWalk::kNone && !awaits && !is_stepping_ && moment.now >= paused_until_)
+  if (state_.walk != CheckWalk::kNone && awaited_ == 0 && !is_stepping_ && moment.now >= paused_until_)
     begin_step(outbox);
 }
 
 void IndexCheck::begin_step(MessageOutbox& outbox) {
   is_stepping_ = true;
   const auto findings = std::make_shared<CheckFindings>();
-  const auto work = [buckets = buckets_, state = state_, findings](Engine& engine) {
-    return run_check_step(engine, *buckets, state, *findings);
+  TokenRanges ranges;
+  if (state_.walk == CheckWalk::kRecords) {
+    std::vector<std::string> names;
+    for (const auto& [stored_name, bucket] : *buckets_) names.push_back(stored_name);
+    ranges = parts_.store.bucket_map().find(
+        {.buckets = names, .from = token_at(state_.position), .records_wanted = kRecordsOfCheckStep + 1});
+  }
+  const auto work = [buckets = buckets_, state = state_, ranges = std::move(ranges),
+                     findings](Engine& engine) {
+    return run_check_step(engine, *buckets, state, ranges, *findings);
   };
   const auto then = [this, findings, restarts = restarts_](const Status& status, Moment moment,
                                                            MessageOutbox&) {
@@ -170,19 +206,10 @@ void IndexCheck::begin_step(MessageOutbox& outbox) {
 
 // The suspects and the new position go into the same batch.
 void IndexCheck::on_step(CheckFindings findings, Moment moment) {
-  for (IndexSuspect& suspect : findings.suspects) {
-    const Ring& ring = parts_.view.ring();
-    if (planted(Plant::kIndexOwnedOnly) &&
-        !ring.is_owner(parts_.view.self(), partition_of(token_at(suspect.storage_key), ring.partitions())))
-      continue;
-    suspects_.push_back(std::move(suspect));
-  }
-  for (const auto& [id, counts] : findings.counts) state_.counting[id].add(counts);
+  suspects_ = std::move(findings.suspects);
   state_.position = std::move(findings.next);
   if (state_.position.empty() && state_.walk == CheckWalk::kRecords) {
-    state_.ready = state_.counting;
     state_.checked_ms = milliseconds(moment.wall_now);
-    if (planted(Plant::kIndexReadyEarly)) note_ready();
     begin(CheckWalk::kEntries);
   } else if (state_.position.empty()) {
     begin(state_.then);
@@ -199,35 +226,37 @@ const IndexDescription* IndexCheck::find(uint64_t index) const {
   return nullptr;
 }
 
+bool IndexCheck::is_ready(uint64_t index) const {
+  const auto build = builds_.all().find(index);
+  return build != builds_.all().end() && build->second.is_ready;
+}
+
 std::vector<IndexProgress> IndexCheck::progress() const {
   const RingDescription& ring = parts_.view.ring().description();
-  // Tokens are spread evenly, so the position tells how much of the store lies behind it.
-  const double walked = state_.walk == CheckWalk::kRecords
-                            ? std::ldexp(static_cast<double>(token_at(state_.position)), -64)
-                            : 1;
   std::vector<IndexProgress> all;
   for (const BucketDescription& bucket : ring.buckets) {
     for (const IndexDescription& index : bucket.indexes) {
-      const IndexCounts& counts =
-          (state_.ready.contains(index.id) ? state_.ready : state_.counting).at(index.id);
-      // With TLS, the role monitor may see this report and no key.
-      const std::string key = ring.security.is_on() ? "one key" : "key " + counts.skipped_key;
+      const IndexBuilds::Build& build = builds_.all().at(index.id);
+      // Tokens are spread evenly, so the position tells how much of the bucket lies behind it.
+      const Token walked = token_at(build.state.position.value_or(""));
+      const bool keeps_failing = build.failures >= kFailuresToReport;
       all.push_back({.bucket = bucket.name,
                      .index = index.name,
-                     .ready = is_ready(index.id),
-                     .share_done = state_.ready.contains(index.id) ? 1 : walked,
-                     .keys = counts.keys,
-                     .skipped = counts.skipped,
-                     .skipped_example =
-                         counts.skipped == 0 ? "" : cat(key, " is skipped, because ", counts.why_skipped)});
+                     .ready = build.is_ready,
+                     .share_done = build.is_ready ? 1 : std::ldexp(static_cast<double>(walked), -64),
+                     .keys = build.counts().keys,
+                     .skipped = build.counts().skipped,
+                     .skipped_example = skipped_example(build.counts(), ring.security.is_on()),
+                     .failure = keeps_failing ? without_keys(build.failure.message()) : ""});
     }
   }
   return all;
 }
 
 void IndexCheck::add_to(Metrics& metrics) const {
-  metrics.gauge("indexes.building", state_.counting.size() - state_.ready.size(),
-                "Indexes that this node has yet to build.");
+  const auto building = std::count_if(builds_.all().begin(), builds_.all().end(),
+                                      [](const auto& build) { return !build.second.is_ready; });
+  metrics.gauge("indexes.building", building, "Indexes that this node has yet to build.");
   metrics.gauge("indexes.checking", is_done() ? 0 : 1,
                 "1 while the node builds, cleans or verifies its indexes.");
   metrics.counter("indexes.corrections", corrections_,

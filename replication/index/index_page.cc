@@ -20,15 +20,15 @@ size_t bytes_of_row(const ScanEntry& row) {
   return bytes;
 }
 
-ScanEntry row_of(std::string_view key, const GetResult& result, bool with_values) {
+ScanEntry row_of(std::string_view key, GetResult result, bool with_values) {
   ScanEntry row{.key = std::string(key),
                 .expires_at_ms = result.expires_at_ms,
                 .type = result.type,
                 .revision = result.revision};
   if (!with_values) return row;
-  row.values = result.values;
-  row.entries = result.entries;
-  row.context = result.context;
+  row.values = std::move(result.values);
+  row.entries = std::move(result.entries);
+  row.context = std::move(result.context);
   return row;
 }
 
@@ -53,7 +53,9 @@ IndexPage::IndexPage(IndexQuestion question, std::vector<IndexReadReply> replies
     }
   }
   std::sort(candidates_.begin(), candidates_.end(),
-            [&bounds](const Candidate& a, const Candidate& b) { return bounds.precedes(a.entry, b.entry); });
+            [&bounds](const IndexCandidate& a, const IndexCandidate& b) {
+              return bounds.precedes(a.entry, b.entry);
+            });
 }
 
 void IndexPage::pass_answered() {
@@ -78,7 +80,7 @@ size_t IndexPage::covered_rows() const {
       std::count_if(rows_.begin(), rows_.end(), [this](const auto& row) { return is_covered(row.first); }));
 }
 
-std::vector<std::string> IndexPage::begin_gets() {
+IndexPage::Round IndexPage::begin_gets(size_t weight_max) {
   pass_answered();
   asked_.clear();
   const size_t rows = covered_rows();
@@ -88,47 +90,51 @@ std::vector<std::string> IndexPage::begin_gets() {
       std::min(question_.limit - rows + (gets_.size() - std::min(rows, gets_.size())), kIndexGetsAtOnce);
   if (!planted(Plant::kIndexNoBudget)) wanted = std::min(wanted, kGetsMax - gets_.size());
   const size_t bytes_max = question_.values ? 2 * kBytesOfIndexPage : kBytesOfIndexGetsAtOnce;
-  std::vector<std::string> keys;
+  Round round;
   size_t bytes = 0;
-  for (size_t next = passed_; next < candidates_.size() && keys.size() < wanted; ++next) {
-    const Candidate& candidate = candidates_[next];
+  for (size_t next = passed_; next < candidates_.size() && round.keys.size() < wanted; ++next) {
+    const IndexCandidate& candidate = candidates_[next];
     if (gets_.contains(candidate.key())) continue;
     bytes += candidate.record_bytes_max;
-    if (bytes > bytes_max && !keys.empty()) break;
-    gets_.emplace(keys.emplace_back(candidate.key()), std::nullopt);
+    const size_t weight = round.weight + std::max(candidate.record_bytes_max, kGetWeightMin);
+    if ((bytes > bytes_max || weight > weight_max) && !round.keys.empty()) break;
+    round.weight = weight;
+    gets_.emplace(round.keys.emplace_back(candidate.key()), std::nullopt);
     asked_.push_back(next);
   }
-  awaited_ = keys.size();
-  return keys;
+  awaited_ = round.keys.size();
+  return round;
 }
 
-std::vector<std::string> IndexPage::positions_of(const Candidate& candidate, const GetResult& result) const {
-  const std::span<const IndexDescription> index(question_.index, 1);
-  std::vector<std::string> positions;
-  for (const std::string& value : result.values) {
-    const ValueFields fields =
-        result.type == ValueType::kString
-            ? ValueFields::of_json(index, value)
-            : ValueFields::of_typed(index, result.type, result.entries, question_.bucket->is_consistent());
-    std::optional<std::string> entry = entry_of(index.front(), fields, candidate.token, candidate.key());
-    if (planted(Plant::kIndexNoRecheck)) entry = candidate.entry;
-    if (planted(Plant::kIndexDropsMoved) && entry != candidate.entry) continue;
-    if (entry && question_.bounds.contains(*entry)) positions.push_back(*std::move(entry));
-  }
-  return positions;
-}
-
-void IndexPage::on_get(size_t number, const ClientReply& reply) {
-  const Candidate& candidate = candidates_[asked_.at(number)];
+void IndexPage::on_get(size_t number, ClientReply reply) {
+  const IndexCandidate& candidate = candidates_[asked_.at(number)];
   --awaited_;
   gets_.find(candidate.key())->second = reply.status;
-  const auto* result = std::get_if<GetResult>(&reply.body);
-  if (result == nullptr) return;
-  std::vector<std::string> positions = positions_of(candidate, *result);
-  if (positions.empty()) return;
-  const auto row = std::make_shared<const ScanEntry>(row_of(candidate.key(), *result, question_.values));
-  row_bytes_ += bytes_of_row(*row);
-  for (std::string& position : positions) rows_.emplace(std::move(position), row);
+  if (auto* result = std::get_if<GetResult>(&reply.body)) fetched_.push_back({candidate, std::move(*result)});
+}
+
+FetchedKeys IndexPage::take_fetched() {
+  return {*question_.index, question_.bucket->is_consistent(), question_.bounds, std::exchange(fetched_, {})};
+}
+
+void IndexPage::add_rows(FetchedKeys fetched) {
+  for (FetchedKeys::Key& key : fetched.keys) {
+    if (key.positions.empty()) continue;
+    const auto row = std::make_shared<const ScanEntry>(
+        row_of(key.candidate.key(), std::move(key.result), question_.values));
+    row_bytes_ += bytes_of_row(*row);
+    for (std::string& position : key.positions) rows_.emplace(std::move(position), row);
+  }
+}
+
+void IndexPage::fail_round(const Status& why) {
+  for (const size_t asked : asked_) gets_.find(candidates_[asked].key())->second = why;
+}
+
+bool IndexPage::has_round_succeeded() const {
+  return std::all_of(asked_.begin(), asked_.end(), [this](size_t asked) {
+    return gets_.find(candidates_[asked].key())->second == Status();
+  });
 }
 
 Result<ScanPage> IndexPage::finish() const {

@@ -3,9 +3,12 @@
 // This core does no I/O. All calls happen on the loop thread.
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <utility>
 #include <vector>
 
+#include "replication/index/entry_slice.h"
 #include "replication/index/index_check.h"
 #include "replication/protocol/core.h"
 #include "replication/protocol/ring_view.h"
@@ -15,10 +18,22 @@ namespace ringkv {
 
 class IndexReader final : public ProtocolCore {
  public:
-  IndexReader(const RingView& view, const RecordStore& store, const Wholeness& wholeness,
-              const IndexCheck& check)
-      : view_(view), store_(store), wholeness_(wholeness), check_(check) {}
+  static constexpr uint64_t kErasuresOfGap = 32;
 
+  // The references outlive the reader.
+  struct Parts {
+    const RingView& view;
+    const RecordStore& store;
+    const Wholeness& wholeness;
+    const IndexCheck& check;
+    std::function<bool()> is_pinned;  // A compaction can't remove the entries that a pin still sees.
+    uint64_t erasures_of_gap = kErasuresOfGap;
+  };
+
+  explicit IndexReader(Parts parts) : parts_(std::move(parts)) {}
+
+  // Call this with the new entries of each batch, before its writes are acknowledged.
+  void on_added(std::vector<std::string> entries);
   void on(NodeId from, IndexRead read, Moment moment, MessageOutbox& outbox);
 
   void tick(Moment /*moment*/, MessageOutbox& /*outbox*/) override {}
@@ -27,16 +42,11 @@ class IndexReader final : public ProtocolCore {
   }
 
  private:
-  struct Slice;
-
-  static Status read_slice(Engine& engine, Slice& slice);
   Status check_may_answer(uint64_t index);
-  void on_slice(NodeId to, Slice& slice, Status status, Time now, MessageOutbox& outbox);
+  void on_slice(NodeId to, EntrySlice& slice, Status status, Time now, MessageOutbox& outbox);
 
-  const RingView& view_;
-  const RecordStore& store_;
-  const Wholeness& wholeness_;
-  const IndexCheck& check_;
+  const Parts parts_;
+  EmptyRanges empty_;
   // It says for each partition whether gets ask this member. It is made when a ring first needs it.
   std::shared_ptr<const std::vector<bool>> served_;
   size_t reads_ = 0;  // under way

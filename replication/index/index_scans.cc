@@ -1,8 +1,10 @@
 #include "replication/index/index_scans.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
+#include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/reads/scan_owners.h"
@@ -16,6 +18,8 @@ constexpr Duration kPatienceWithBuild = std::chrono::milliseconds(500);
 constexpr Duration kPauseBeforeNextTry = std::chrono::milliseconds(20);
 // A member sends twice its share of the page and this many entries, so that the horizon rarely cuts it short.
 constexpr uint32_t kSpareEntries = 32;
+// The loop parses so much in less time than a worker takes to wake up and report.
+constexpr size_t kBytesParsedOnLoopMax = size_t{16} << 10;
 
 std::vector<Partition> typical_partitions_of(const Ring& ring) {
   std::set<std::vector<uint16_t>> owner_sets;
@@ -55,6 +59,7 @@ void IndexScans::begin(const Arrival& arrival, ClientScan request, Moment moment
 
 void IndexScans::begin_again(Table::iterator at, Moment moment, MessageOutbox& outbox) {
   Scan scan = std::move(scans_.extract(at).mapped());
+  return_places(scan);
   begin(scan.arrival, std::move(scan.request), moment, outbox);
 }
 
@@ -144,33 +149,76 @@ Status IndexScans::shortfall(Scan& scan, Partition partition) const {
 void IndexScans::get_next_keys(Table::iterator at, Moment moment, MessageOutbox& outbox) {
   Scan& scan = at->second;
   if (!scan.page) return;
-  std::vector<std::string> keys = scan.page->begin_gets();
+  const size_t free_places = admission_ == nullptr ? 0 : admission_->free_places(moment.now);
+  size_t weight_max = (kPlacesOfPage + free_places) * kBytesOfOnePlace;
+  if (planted(Plant::kIndexGetsUnadmitted)) weight_max = SIZE_MAX;
+  auto [keys, weight] = scan.page->begin_gets(weight_max);
   if (keys.empty()) {
     answer(scan.arrival, scan.page->finish(), moment.now, outbox);
     scans_.erase(at);
     return;
   }
-  // A page that a slow get has cut short must still reach its client in time.
-  const Time deadline = scan.arrival.deadline - (scan.arrival.deadline - scan.arrival.now) / 8;
+  scan.places = std::min(free_places, std::max(weight / kBytesOfOnePlace, kPlacesOfPage) - kPlacesOfPage);
+  scan.round_began_at = moment.now;
+  if (scan.places > 0) admission_->take_places(scan.places);
   const uint32_t r = planted(Plant::kIndexOneReplica) && !scan.question.bucket->is_consistent() ? 1 : 0;
   for (size_t i = 0; i < keys.size(); ++i) {
     const Requester requester{.connection = i, .request = at->first, .door = kDataPlaneDoor};
     coordinator_.on(
-        {requester, deadline, moment.now, moment.wall_now},
+        {requester, scan.round_deadline(), moment.now, moment.wall_now},
         ClientGet{
             .bucket = scan.request.bucket, .key = std::move(keys[i]), .r = r, .scope = scan.request.scope},
         outbox);
   }
 }
 
-bool IndexScans::take(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
+bool IndexScans::take(ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
   const auto at = scans_.find(answer.requester.request);
   if (at == scans_.end()) return false;
   std::optional<IndexPage>& page = at->second.page;
   if (!page) return true;
-  page->on_get(answer.requester.connection, answer.reply);
-  if (!page->awaits_gets()) get_next_keys(at, moment, outbox);
+  page->on_get(answer.requester.connection, std::move(answer.reply));
+  if (!page->awaits_gets()) place_fetched(at, moment, outbox);
   return true;
+}
+
+// The workers of a node that is passed over may be waiting for a disk that hangs.
+void IndexScans::place_fetched(Table::iterator at, Moment moment, MessageOutbox& outbox) {
+  Scan& scan = at->second;
+  const RingView& view = environment_.view;
+  const auto fetched = std::make_shared<FetchedKeys>(scan.page->take_fetched());
+  if (fetched->value_bytes() <= kBytesParsedOnLoopMax || view.is_passed_over(view.self())) {
+    fetched->place();
+    return end_round(at, std::move(*fetched), moment, outbox);
+  }
+  scan.is_placing = true;
+  const auto work = [fetched](Engine&) {
+    fetched->place();
+    return Status();
+  };
+  const auto then = [this, number = at->first, fetched](const Status& status, Moment ended,
+                                                        MessageOutbox& later) {
+    const auto waiting = scans_.find(number);
+    if (waiting == scans_.end() || !waiting->second.is_placing) return;
+    end_round(waiting, status.ok() ? Result<FetchedKeys>(std::move(*fetched)) : status, ended, later);
+  };
+  outbox.send(view.self(), DiskJob{scan.arrival.deadline, work, then});
+}
+
+void IndexScans::end_round(Table::iterator at, Result<FetchedKeys> placed, Moment moment,
+                           MessageOutbox& outbox) {
+  Scan& scan = at->second;
+  CHECK(scan.page && !scan.page->awaits_gets());
+  scan.is_placing = false;
+  placed.ok() ? scan.page->add_rows(*std::move(placed)) : scan.page->fail_round(placed.status());
+  if (scan.places > 0 && scan.page->has_round_succeeded())
+    admission_->count_success(scan.places, scan.round_began_at, moment.now);
+  return_places(scan);
+  get_next_keys(at, moment, outbox);
+}
+
+void IndexScans::return_places(Scan& scan) {
+  if (scan.places > 0) admission_->return_places(std::exchange(scan.places, 0));
 }
 
 void IndexScans::answer(const Arrival& arrival, Result<ScanPage> page, Time now, MessageOutbox& outbox) {
@@ -186,6 +234,8 @@ void IndexScans::tick(Moment moment, MessageOutbox& outbox) {
     const auto at = scans_.find(number);
     if (moment.now >= at->second.again_at.value_or(Time::max())) {
       begin_again(at, moment, outbox);
+    } else if (at->second.is_placing && moment.now >= at->second.placing_deadline()) {
+      end_round(at, unavailable("the page timed out while it waited for a worker"), moment, outbox);
     } else if (moment.now >= at->second.arrival.deadline) {
       judge_replies(at, moment, outbox);
     }
@@ -210,8 +260,10 @@ void IndexScans::on_link_restored(NodeId node, Moment moment, MessageOutbox& out
 }
 
 void IndexScans::fail_all(const Status& why, Time now, MessageOutbox& outbox) {
-  for (const auto& [number, scan] : std::exchange(scans_, {}))
+  for (auto& [number, scan] : std::exchange(scans_, {})) {
+    return_places(scan);
     answer(scan.arrival, unavailable(why.message()), now, outbox);
+  }
 }
 
 }  // namespace ringkv

@@ -12,18 +12,20 @@
 #include "replication/coordinator/coordinator.h"
 #include "replication/coordinator/owner_failures.h"
 #include "replication/index/index_page.h"
+#include "replication/protocol/admission_places.h"
 
 namespace ringkv {
 
 class IndexScans final : public ProtocolCore {
  public:
-  explicit IndexScans(Coordinator& coordinator)
-      : coordinator_(coordinator), environment_(coordinator.environment()) {}
+  // Without `admission`, a page has only its own places.
+  IndexScans(Coordinator& coordinator, AdmissionPlaces* admission)
+      : coordinator_(coordinator), environment_(coordinator.environment()), admission_(admission) {}
 
   void on(const Arrival& arrival, ClientScan request, MessageOutbox& outbox);
   void on(IndexReadReply reply, Moment moment, MessageOutbox& outbox);
   // Returns false if the answer is for another core.
-  bool take(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox);
+  bool take(ClientAnswer& answer, Moment moment, MessageOutbox& outbox);
 
   void tick(Moment moment, MessageOutbox& outbox) override;
   Time tick_due_at() const override { return scans_.empty() ? Time::max() : Time::min(); }
@@ -49,6 +51,13 @@ class IndexScans final : public ProtocolCore {
     bool met_other_ring = false;
     std::optional<Time> again_at = {};
     std::optional<IndexPage> page = {};  // It is there once enough members have answered.
+    size_t places = 0;                   // that its round of gets has taken besides the page's own
+    Time round_began_at = {};
+    bool is_placing = false;  // A worker is parsing that round's values.
+
+    // A page that a slow get has cut short must still reach its client in time.
+    Time round_deadline() const { return arrival.deadline - (arrival.deadline - arrival.now) / 8; }
+    Time placing_deadline() const { return arrival.deadline - (arrival.deadline - arrival.now) / 16; }
   };
   using Table = std::map<RequestNumber, Scan>;
 
@@ -59,10 +68,14 @@ class IndexScans final : public ProtocolCore {
   void judge_replies(Table::iterator at, Moment moment, MessageOutbox& outbox);
   Status shortfall(Scan& scan, Partition partition) const;
   void get_next_keys(Table::iterator at, Moment moment, MessageOutbox& outbox);
+  void place_fetched(Table::iterator at, Moment moment, MessageOutbox& outbox);
+  void end_round(Table::iterator at, Result<FetchedKeys> placed, Moment moment, MessageOutbox& outbox);
+  void return_places(Scan& scan);
   void answer(const Arrival& arrival, Result<ScanPage> page, Time now, MessageOutbox& outbox);
 
   Coordinator& coordinator_;
   RequestEnvironment& environment_;
+  AdmissionPlaces* const admission_;
   Table scans_;
   // One partition for each different set of owners. It is filled when a ring first needs it.
   std::vector<Partition> typical_partitions_;

@@ -22,6 +22,7 @@
 #include "replication/protocol/index_messages.h"
 #include "replication/protocol/register_messages.h"
 #include "replication/protocol/watch_messages.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
 #include "storage/place.h"

@@ -143,6 +143,7 @@ class Replica final : public OwnReplica {
     LeafCheck leaf_check;                                   // only with floors that are audited
     std::vector<Mark> marks = {};                           // of each partition, noted before the walk
     ScanBounds bounds = {};
+    bool may_skip_audit = false;
     bool unaudited = false;
   };
   // Gets of one key whose floors were noted.
@@ -231,7 +232,9 @@ class Replica final : public OwnReplica {
   void on_hint_read(Get waiting, const RecordRead& read, MessageOutbox& outbox);
   SumLeaf leaf_check_for(const Get& get) const;
   bool skips_audit(const ReplicaGet& get) const;
-  bool skips_audit(const ReplicaScan& scan) const;
+  bool skips_audit(const ScanStep& step) const;
+  TokenRanges ranges_of(const ScanStep& step);
+  void begin_read(ReadSlice read, MessageOutbox& outbox);
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);

@@ -1,6 +1,7 @@
 // How a replica answers reads: of one key, and of a step of a walk.
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/check.h"
@@ -18,10 +19,15 @@ namespace {
 constexpr size_t kScanFilledBytesMax = size_t{4} << 20;
 
 constexpr size_t kScanRecordsMax = 10'000;
-constexpr size_t kHintsReadMax = 8;  // of one key, from the disk
+constexpr size_t kScanSeeksMax = 4096;  // of one step
+constexpr size_t kHintsReadMax = 8;     // of one key, from the disk
 
 RecordStore::Wanted wanted_by(const ReplicaGet& get) {
   return get.digest && !get.with_floor ? RecordStore::Wanted::kHead : RecordStore::Wanted::kRecord;
+}
+
+bool is_ascending(const std::vector<Partition>& partitions) {
+  return std::adjacent_find(partitions.begin(), partitions.end(), std::greater_equal()) == partitions.end();
 }
 
 // Its context, and the hash that stands for its versions.
@@ -133,15 +139,18 @@ bool Replica::skips_audit(const ReplicaGet& get) const {
          store_.leaves().at(get.place.leaf).keys > settings_.leaf_limits.window_records;
 }
 
-bool Replica::skips_audit(const ReplicaScan& scan) const {
-  if (!scan.may_skip_audit || !scan.with_floors) return false;
-  if (const std::optional<Token> group = scan.bounds.only_token(); group && bucket_separator(scan.bucket))
-    return store_.is_leaf_verified(leaf_of(*group, settings_.placement.partitions));
-  bool may_be_large = bucket_separator(scan.bucket).has_value();
-  for (const Partition partition : scan.partitions) {
+// The step's ranges must be whole leaves. Other leaves are not read, so they need no check.
+bool Replica::skips_audit(const ScanStep& step) const {
+  const uint32_t partitions = settings_.placement.partitions;
+  if (const std::optional<Token> group = step.bounds.only_token(); group && bucket_separator(step.bucket))
+    return store_.is_leaf_verified(leaf_of(*group, partitions));
+  bool may_be_large = bucket_separator(step.bucket).has_value();
+  for (const Partition partition : step.partitions) {
     may_be_large = may_be_large || has_large_leaf(store_.leaves(), partition, settings_.leaf_limits);
-    for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
-      if (!store_.is_leaf_verified(partition * kLeavesPerPartition + leaf)) return false;
+    for (LeafId leaf = partition * kLeavesPerPartition; leaf / kLeavesPerPartition == partition; ++leaf) {
+      const bool is_read =
+          contains_token(step.ranges, first_token_of(leaf, partitions * kLeavesPerPartition));
+      if (is_read && !store_.is_leaf_verified(leaf)) return false;
     }
   }
   return may_be_large;
@@ -309,7 +318,7 @@ void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
     }
   }
   while (!scans_waiting_.empty() && scans_waiting_.begin()->first <= batch) {
-    outbox.send(settings_.self, std::move(scans_waiting_.begin()->second));
+    begin_read(std::move(scans_waiting_.begin()->second), outbox);
     scans_waiting_.erase(scans_waiting_.begin());
   }
 }
@@ -322,6 +331,8 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
   };
   if (refusal.ok() && std::any_of(scan.partitions.begin(), scan.partitions.end(), lacks))
     refusal = not_whole();
+  if (refusal.ok() && !is_ascending(scan.partitions))
+    refusal = invalid_argument("a scan named its partitions out of order");
   if (refusal.ok() && scan.with_floors && scan.partitions.size() > kFlooredPartitionsMax)
     refusal = invalid_argument("a scan asked for the delete history of too many partitions");
   if (refusal.ok() && scans_.size() >= settings_.reads_max) {
@@ -336,12 +347,10 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
   Scan& waiting = scans_.emplace(ticket, Scan{from, scan.request, scan.partitions, scan.after}).first->second;
   waiting.with_floors = scan.with_floors;
   waiting.bounds = scan.bounds;
-  waiting.unaudited = skips_audit(scan);
-  const bool audits = scan.with_floors && !waiting.unaudited;
+  waiting.may_skip_audit = scan.may_skip_audit;
   for (const Partition partition : scan.partitions)
     waiting.marks.push_back(store_.committed_marks()[partition]);
   if (scan.with_floors) note_floors(waiting);
-  if (audits) waiting.leaf_check = store_.begin_leaf_check();
   ReadSlice read{ticket,
                  {.bucket = std::move(scan.bucket),
                   .prefix = std::move(scan.prefix),
@@ -350,15 +359,43 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
                   .ring_partitions = settings_.placement.partitions,
                   .records_max = std::min<size_t>(scan.records_max, kScanRecordsMax),
                   .values = scan.values,
-                  .sum_leaves = audits,
                   .bounds = std::move(scan.bounds)},
                  scan.deadline};
+  if (planted(Plant::kPositionsBeforeCommit)) read.step.ranges = ranges_of(read.step);
   // A floor claims what is staged: of other keys of its partition too.
   BatchNumber staged = scan.with_floors ? store_.last_staged() : 0;
   for (const Partition partition : waiting.partitions)
     staged = std::max(staged, wholeness_.readable_after(partition));
-  if (staged <= store_.last_committed()) return outbox.send(settings_.self, std::move(read));
+  if (staged <= store_.last_committed()) return begin_read(std::move(read), outbox);
   scans_waiting_.emplace(staged, std::move(read));
+}
+
+// The bucket map shows only committed records, so this must follow the commit that the scan waits for.
+void Replica::begin_read(ReadSlice read, MessageOutbox& outbox) {
+  Scan& scan = scans_.at(read.ticket);
+  ScanStep& step = read.step;
+  if (!planted(Plant::kPositionsBeforeCommit)) step.ranges = ranges_of(step);
+  if (scan.with_floors) {
+    TokenRanges positions = step.ranges;
+    step.ranges = whole_leaves(positions, step.ring_partitions);
+    scan.unaudited = scan.may_skip_audit && skips_audit(step);
+    step.sum_leaves = !scan.unaudited;
+    if (step.sum_leaves) scan.leaf_check = store_.begin_leaf_check();
+    if (planted(Plant::kPositionUnaudited)) step.sum_leaves = false;
+    if (!step.sum_leaves) step.ranges = std::move(positions);
+  }
+  outbox.send(settings_.self, std::move(read));
+}
+
+// The scan of a group needs no map, because its bounds lead to its records.
+TokenRanges Replica::ranges_of(const ScanStep& step) {
+  if (step.bounds.only_token() || step.bounds.reverse) return {kAllTokens};
+  // The step takes every record of the bucket, unless it has a prefix.
+  const size_t wanted = step.prefix.empty() ? std::min(step.records_max, kScanSeeksMax) : kScanSeeksMax;
+  return store_.bucket_map().find({.buckets = {&step.bucket, 1},
+                                   .partitions = step.partitions,
+                                   .from = token_at(std::max(step.after, step.bounds.lower)),
+                                   .records_wanted = wanted});
 }
 
 // Closed lives are named once, unless they don't count in one of the partitions.

@@ -35,7 +35,7 @@ class ZeroedArray {
     void operator()(void* memory) const { std::free(memory); }
   };
 
-  const size_t size_;
+  size_t size_;
   std::unique_ptr<void, Free> memory_;
   Item* items_ = nullptr;  // in it
 };

@@ -156,6 +156,7 @@ class MemoryCursor final : public Cursor {
                        : disk_.check_walk(family_, {.from = from, .to = key, .to_is_seen = true});
     valid_ = status_.ok();
     if (!valid_) return;
+    if (family_ == Family::kData) ++*disk_.records_read_;
     key_ = key;
     value_ = value;
   }
@@ -303,6 +304,7 @@ std::unique_ptr<MemoryDisk> MemoryDisk::copy(std::optional<Family> only) const {
   for (const MemoryChanges& changes : unseen_) other->apply(changes);
   other->undo_.clear();
   other->space_ = space_;
+  if (!only) other->records_read_ = records_read_;
   other->damaged_ = damaged_;
   other->files_damaged_ = files_damaged_;
   return other;
@@ -317,6 +319,14 @@ void MemoryDisk::lose_log(const std::string& damage) {
 std::string MemoryDisk::take_log_damage() {
   const std::lock_guard lock(mutex_);
   return std::exchange(log_damage_, {});
+}
+
+void MemoryDisk::visit(Family family, std::string_view lower, std::string_view upper,
+                       const std::function<void(std::string_view, std::string_view)>& visit) const {
+  const std::lock_guard lock(mutex_);
+  const Table& entries = tables_[static_cast<size_t>(family)];
+  for (auto entry = entries.lower_bound(lower); entry != entries.end() && entry->first < upper; ++entry)
+    visit(entry->first, entry->second);
 }
 
 size_t MemoryDisk::unsynced_batches() const {
@@ -494,6 +504,7 @@ Result<Lookup> MemoryEngine::look_up(Family family, std::string_view key, std::s
   const auto entry = entries.find(key);
   if (entry == entries.end()) return Lookup::kAbsent;
   value = entry->second;
+  if (family == Family::kData) ++*disk_.records_read_;
   return Lookup::kFound;
 }
 

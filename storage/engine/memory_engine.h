@@ -3,8 +3,10 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -87,6 +89,12 @@ class MemoryDisk {
   void lose_log(const std::string& damage);
 
   size_t unsynced_batches() const;
+  // Counts the records that gets and cursors have found here and in whole copies of this disk, such as pins.
+  uint64_t records_read() const { return *records_read_; }
+
+  // Shows the entries in [lower, upper) to a checker, including those of damaged files. No fault is used up.
+  void visit(Family family, std::string_view lower, std::string_view upper,
+             const std::function<void(std::string_view key, std::string_view value)>& visit) const;
 
  private:
   friend class MemoryEngine;
@@ -133,6 +141,7 @@ class MemoryDisk {
   std::vector<MemoryChanges> unseen_;  // in the log, after a failed sync
   std::vector<MemoryCursor*> cursors_;
   std::array<std::optional<PlannedFault>, 3> faults_;
+  std::shared_ptr<std::atomic<uint64_t>> records_read_ = std::make_shared<std::atomic<uint64_t>>();
   bool engine_open_ = false;
   bool stalls_writes_ = false;
   double blocking_share_ = 0;

@@ -12,7 +12,11 @@ LeafAudit::LeafAudit(const LeafTable& leaves, BatchNumber last_committed)
     const LeafPage* page = leaves.page(partition);
     if (page == nullptr) continue;
     LeafSet filled;
-    for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) filled[leaf] = (*page)[leaf] != Leaf();
+    // Most leaves of a small store are empty, and this loop is a large part of opening it.
+    for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
+      const Leaf& sums = (*page)[leaf];
+      if ((sums.hash.low | sums.hash.high | sums.keys | sums.bytes) != 0) filled[leaf] = true;
+    }
     if (filled.any()) unverified_.emplace(partition, filled);
   }
 }

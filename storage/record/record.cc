@@ -35,6 +35,15 @@ bool is_transient(const std::vector<Version>& versions) {
   });
 }
 
+uint64_t due_ms_of(const std::vector<Version>& versions) {
+  uint64_t due_ms = 0;
+  for (const Version& version : versions) {
+    if (has_intent(version) || is_marker(version)) return 0;
+    due_ms = std::max(due_ms, version.expires_at_ms);
+  }
+  return due_ms;
+}
+
 bool Record::has_live_value(uint64_t now_ms) const {
   return std::any_of(versions.begin(), versions.end(),
                      [now_ms](const Version& version) { return is_live(version, now_ms); });

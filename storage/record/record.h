@@ -94,6 +94,10 @@ struct Record {
 // intent.
 bool is_transient(const std::vector<Version>& versions);
 
+// Returns the expiry before which the sweeper has no work with a transient record. It is 0 if the sweeper may
+// have work at any time, as with a tombstone, a delete marker or an intent.
+uint64_t due_ms_of(const std::vector<Version>& versions);
+
 // True for a value whose time has not run out.
 bool is_live(const Version& version, uint64_t now_ms);
 

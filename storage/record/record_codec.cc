@@ -320,6 +320,7 @@ bool within_limits(const Record& record) {
 
 RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_bytes) {
   RecordHead head{record.context, {}, hash, content_bytes, is_transient(record.versions)};
+  if (head.transient) head.due_ms = due_ms_of(record.versions);
   head.dots.reserve(record.versions.size());
   for (const Version& version : record.versions) {
     head.dots.push_back(version.dot);
@@ -379,6 +380,7 @@ Result<RecordOutline> decode_record_outline(std::string_view bytes) {
   reader.bytes(value_bytes);
   if (!reader.finished() || bytes[0] != format_of(outline.versions)) return malformed(bytes);
   outline.head.transient = is_transient(outline.versions);
+  if (outline.head.transient) outline.head.due_ms = due_ms_of(outline.versions);
   return outline;
 }
 

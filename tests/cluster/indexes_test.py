@@ -79,7 +79,8 @@ class Verbs(IndexCase):
         why = "key 'plain' is skipped, because its value is not a JSON object"
         self.assertEqual(json.loads(created), {"unknown": [], "indexes": [{
             "bucket": "", "name": "by-n", "fields": ["n:number"], "members": [
-                {"name": "n1", "ready": True, "share_done": 1, "keys": 251, "skipped": 1, "skipped_example": why}]}]})
+                {"name": "n1", "ready": True, "share_done": 1, "keys": 251, "skipped": 1, "skipped_example": why,
+                 "failure": None}]}]})
         self.assertEqual(self.node.json("index", "list"), json.loads(created))
         self.assertRegex(self.ctl(self.node, "index", "list")[0],
                          rf"SKIPPED\n\(default\) +by-n +n:number +n1 +ready +251 +1\n.*\n.*{why}")

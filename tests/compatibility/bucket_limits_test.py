@@ -21,7 +21,7 @@ class Directory(FixtureCase):
         self.assertEqual({bucket["name"]: bucket["max_bytes"] for bucket in n1.json("bucket", "list")},
                          {"": 0, "full": 5, "roomy": 5 << 40})
         self.assertEqual(n1.kvctl("--bucket", "full", "get", "ada").stdout, b"milk")
-        wait_until(lambda: b"140% of its size limit" in n1.kvctl("--json", "health").stdout, "the census")
+        wait_until(lambda: b"140% of its size limit" in n1.kvctl("--json", "health").stdout, "the warning")
         self.assertIn(b"its bucket is full", n1.kvctl("--bucket", "full", "put", "k", "v").stderr)
         self.assertEqual(n1.kvctl("--bucket", "roomy", "put", "k", "v").returncode, DONE)
 

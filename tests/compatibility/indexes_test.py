@@ -6,7 +6,7 @@ import pathlib
 import unittest
 
 from fixtures import FixtureCase, reserve_fixed_ports
-from processes import DONE, Cluster
+from processes import DONE, Cluster, wait_until
 
 ARCHIVE = pathlib.Path(__file__).with_name("indexes.tar.xz")
 PORTS = [30_240, 30_241]
@@ -30,8 +30,9 @@ class Directory(FixtureCase):
         self.assertEqual(self.listed("", "by-n"), list(VALUES))
         self.assertEqual(self.listed("issues", "by-age"), ["a/2", "a/1", "b/1", "b/2"])
         self.assertEqual(self.listed("issues", "by-status", "--until", "open"), ["a/2"])
-        # A new build would count the keys, which were written after the first one.
-        self.assertEqual([index["members"][0]["keys"] for index in self.n1.json("index", "list")["indexes"]], [0] * 3)
+        # Release 0.5.0 has stored no current counts, so the node counts the keys once.
+        wait_until(lambda: [index["members"][0]["keys"] for index in self.n1.json("index", "list")["indexes"]]
+                   == [5] * 3, "the counts")
 
         self.assertEqual(self.n1.kvctl("put", "a/1", '{"n": 1}').returncode, DONE)
         self.assertEqual(self.listed("", "by-n"), ["a/2", "a/1", "b/1", "b/2"])

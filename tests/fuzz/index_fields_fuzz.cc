@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "replication/index/check_state.h"
+#include "replication/index/build_state.h"
 #include "replication/index/entries.h"
 
 namespace ringkv {
@@ -37,8 +37,10 @@ void derive(std::string_view bytes) {
   ByteReader in(bytes);
   for (const IndexDescription& index : read_indexes(in))
     CHECK(parse_index(index.name, index.field_texts()).ok());
-  const CheckState state = decode_check_state(bytes);
+  const CheckState state = decode_check_state(bytes).value_or(CheckState());
   CHECK(decode_check_state(encode_check_state(state)) == state);
+  const BuildState build = decode_build_state(bytes).value_or(StoredBuildState()).state;
+  CHECK(decode_build_state(encode_build_state(build, 1)).value_or(StoredBuildState()).state == build);
 }
 
 }  // namespace

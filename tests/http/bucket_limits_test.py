@@ -9,7 +9,6 @@ from support import request
 
 
 def used(node: Node) -> float:
-    """A scrape also makes the next census come sooner."""
     return max(value for name, _, value in Scrape(node).samples if name == "ringkv_bucket_limit_used_ratio")
 
 
@@ -66,7 +65,7 @@ class BucketLimits(unittest.TestCase):
         n3.end(signal.SIGKILL)
         cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
         self.done(n1, "bucket", "set", "", "--max-size", "100")
-        wait_until(lambda: used(n1) == used(n2) == 2, "the census")
+        wait_until(lambda: used(n1) == used(n2) == 2, "the sizes")
         wait_until(lambda: is_refused(n1) and is_refused(n2), "refusals")
         self.done(n1, "del", "k")
         wait_until(lambda: not is_refused(n1) and not is_refused(n2), "room")

@@ -270,10 +270,11 @@ class EveryMetric(unittest.TestCase):
     def a_large_bucket(self):
         with Node("--partitions", "16", http=True) as node:
             request(node, "GET", "/v1/kv/k?bucket=none")
-            for number in range(5):  # They are more than a census may read.
-                request(node, "PUT", f"/v1/kv/k{number}", bytes(13 << 20))
+            for number in range(60):  # Counting them after a crash takes many steps.
+                request(node, "PUT", f"/v1/kv/k{number}", bytes(1 << 20))
             self.see([node], *(f"bucket_{name}" for name in
-                               ("reads_total", "writes_total", "errors_total", "keys", "bytes", "sizes_estimated")))
+                               ("reads_total", "writes_total", "errors_total", "keys", "bytes")))
+            self.see([node], "bucket_sizes_estimated", meanwhile=lambda: (node.end(signal.SIGKILL), node.start()))
             done(node.kvctl("bucket", "set", "", "--max-size", "1GiB"))
             self.see([node], "bucket_limit_used_ratio")
 

@@ -20,11 +20,12 @@ LIBRARY = BIN.parent / "lib/libringkv.so.0"
 SANITIZED = BIN.resolve().parent.name in ("asan", "tsan")
 
 
-def documented_metrics(of_sites=False):
-    """Maps a name to its labels and type. The metrics of sites are returned separately."""
+def documented_metrics(of=""):
+    """Maps a name to its labels and type. The metrics of a "site" or an "index" are returned separately."""
     rows = re.findall(r"^\| `(\w+)(?:\{(.*?)\})?` \| (counter|gauge|histogram) \| \S",
                       (ROOT / "docs/monitoring.md").read_text(), re.MULTILINE)
-    return {name: (labels, kind) for name, labels, kind in rows if name.startswith("ringkv_site_") == of_sites}
+    return {name: (labels, kind) for name, labels, kind in rows
+            if re.match("(?:ringkv_(site|index)_)?", name).group(1) == (of or None)}
 
 
 def is_listening(node):

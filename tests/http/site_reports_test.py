@@ -35,7 +35,7 @@ class SiteReports(unittest.TestCase):
         wait_until(lambda: site_metrics(node, "s2").get("round_trip_seconds", 0) > 0, "a round trip")
         wait_until(lambda: site_metrics(node, "s1") == {"members": 2, "members_up": 2, "lag_seconds": 0}, "no lag")
         self.assertEqual({f"ringkv_site_{name}": ("site_name", "gauge") for name in site_metrics(node, "s2")},
-                         documented_metrics(of_sites=True))
+                         documented_metrics(of="site"))
         self.assertEqual(promtool("check", "metrics", stdin=Scrape(node).response.body), (0, ""))
 
         cut_sites(cluster)

@@ -65,7 +65,7 @@ class Usage(unittest.TestCase):
         counts = {bucket: [scrape.sum(f"ringkv_bucket_{what}_total", bucket=bucket)
                            for what in ("reads", "writes", "errors")] for bucket in bucket_labels(self.node)}
         self.assertEqual(counts, {"(default)": [0, 0, 0], "carts": [2, 3, 1], "(other)": [1, 0, 1]})
-        wait_until(lambda: Scrape(self.node).sum("ringkv_bucket_keys") == 3, "the census")
+        wait_until(lambda: Scrape(self.node).sum("ringkv_bucket_keys") == 3, "the count")
         wait_until(lambda: self.ask("GET", "a") or usage_of(self.node, "carts")["reads_per_s"] > 0, "a rate")
         self.assertEqual(usage_of(self.node, "")["reads_per_s"], 0)
 

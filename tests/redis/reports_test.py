@@ -2,7 +2,7 @@
 import unittest
 
 from connections import Connection
-from processes import DONE, Node, wait_until
+from processes import DONE, Node
 
 
 class Reports(unittest.TestCase):
@@ -34,7 +34,7 @@ class Reports(unittest.TestCase):
     def test_info_counts_the_keys_of_each_database(self):
         self.send("MSET a 1 b 2; SETEX c 1000 3; SELECT 1; SET a 1")
         expected = b"# Keyspace\r\ndb0:keys=3,expires=1,avg_ttl=0\r\ndb1:keys=1,expires=0,avg_ttl=0\r\n"
-        wait_until(lambda: self.connection.call("INFO", "keyspace") == expected, "a census")
+        self.assertEqual(self.connection.call("INFO", "keyspace"), expected)
         self.assertIn(expected, self.connection.call("INFO"))
 
 

@@ -26,10 +26,10 @@ class FullBuckets : public testing::Test {
     ring_.pass(std::chrono::seconds(3));
     for (int number = 0; number < keys; ++number) EXPECT_EQ(put(cat(1000 + number), 96), Status());
     limit(max_bytes);
-    await_census();
+    await_sizes();
   }
   void limit(uint64_t bytes) { ring_.ask_at(1, ClientChangeBucket{bucket_, {.max_bytes = bytes}}); }
-  void await_census() { ring_.pass(std::chrono::seconds(13)); }
+  void await_sizes() { ring_.pass(std::chrono::seconds(13)); }
 
   Status write(ClientPut put) {
     put.bucket = bucket_;
@@ -73,7 +73,7 @@ TEST_F(FullBuckets, TakeDeletesAndThenWritesAgain) {
     EXPECT_EQ(write({.key = "absent", .change = Delete()}), Status());
     EXPECT_EQ(write({.key = "1001", .change = Delete()}), Status());
     ring_.ask_at(1, ClientPut{.key = conflict, .change = PutValue{"in another bucket"}});
-    await_census();
+    await_sizes();
     EXPECT_EQ(put("new", 1), Status());
   }
 }
@@ -88,7 +88,7 @@ TEST_F(FullBuckets, StayFullAfterRestartsAndJudgeAnUpdateByItsValue) {
     for (const uint32_t node : {1, 2, 3}) {
       ring_.node(node).kill();
       ring_.node(node).start();
-      await_census();
+      await_sizes();
     }
     EXPECT_PRED1(is_full, update(Operation::hash_set("c", "1")));
     EXPECT_EQ(update(Operation::hash_set("a", "2")), Status());
@@ -110,6 +110,20 @@ TEST_F(FullBuckets, LetALeaseGrowByItsFencingToken) {
   EXPECT_EQ(renew(96 + 32), Status());
 }
 
+// Expired registers are erased only when all owners are up, but a majority can turn them into markers.
+TEST_F(FullBuckets, GetRoomFromExpiredKeysWhileAMemberIsDown) {
+  create("consistent", 0, 1000);
+  ring_.node(3).kill();
+  await_sizes();
+  EXPECT_EQ(write({.key = "lease", .change = PutValue{std::string(1000, 'v')}, .ttl_ms = 5000}), Status());
+  ring_.pass(std::chrono::seconds(2));
+  EXPECT_PRED1(is_full, put("new", 1));
+
+  await_sizes();
+
+  EXPECT_EQ(put("new", 1), Status());
+}
+
 TEST_F(FullBuckets, AreReportedFrom80Percent) {
   create("lww", 8, 1001);
   EXPECT_EQ(warning(), "");
@@ -120,7 +134,7 @@ TEST_F(FullBuckets, AreReportedFrom80Percent) {
 TEST_F(FullBuckets, StillRepairANodeThatMissedAKey) {
   create("siblings", 1, 1);
   ring_.node(3).kill();
-  await_census();
+  await_sizes();
   EXPECT_EQ(import("missed", true), Status());
   ring_.node(3).start();
   ring_.pass(std::chrono::seconds(40));

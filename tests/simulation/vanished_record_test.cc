@@ -47,9 +47,11 @@ class VanishedRecords : public testing::Test {
     return values;
   }
 
+  // After a crash, the build of the bucket map would find the loss before any request does.
   void change_disk_of_n1(const std::function<void(Engine&, Batch&)>& change) {
     SimulatedNode& node = ring_.node(1);
-    node.kill();
+    if (node.running()) node.stop();
+    ASSERT_TRUE(ring_.pass_until([&node] { return !node.running(); }));
     SimulatedNode::DiskCopy copy = node.copy_disk();
     std::unique_ptr<MemoryDisk> disk = copy.disk->copy();
     {
@@ -103,6 +105,13 @@ TEST_F(VanishedRecords, ComeBackFromTheOtherOwnersAfterAScrub) {
   const ClientReply scrubbed = ring_.ask(client_, ClientScrub{});
   ASSERT_TRUE(scrubbed.status.ok()) << scrubbed.status.to_string();
   EXPECT_EQ(get_body<ScrubReport>(scrubbed.body).problems.size(), 1U);
+  expect_all_hold(kKeys);
+}
+
+TEST_F(VanishedRecords, AreFoundByTheBuildOfTheBucketMapAfterACrash) {
+  ring_.node(1).kill();
+  lose_records();
+  EXPECT_GT(ring_.node(1).figures().at("store.misfits"), 0);
   expect_all_hold(kKeys);
 }
 

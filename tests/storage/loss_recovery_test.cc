@@ -5,7 +5,7 @@
 #include <set>
 
 #include "base/text.h"
-#include "storage/range_walk.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/record/storage_key.h"
 #include "tests/storage/support/store_fixture.h"
 

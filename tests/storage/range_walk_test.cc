@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/merkle/hash_subset.h"
 #include "storage/record/storage_key.h"
 #include "tests/storage/support/sample_records.h"

@@ -1,7 +1,7 @@
 // A partition whose data a node lets go, and what it claims there afterwards.
 #include <gtest/gtest.h>
 
-#include "storage/range_walk.h"
+#include "storage/expiry/transient_index.h"
 #include "tests/storage/support/sample_records.h"
 #include "tests/storage/support/store_fixture.h"
 

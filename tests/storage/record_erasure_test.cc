@@ -6,8 +6,8 @@
 #include <set>
 
 #include "base/text.h"
+#include "storage/expiry/transient_index.h"
 #include "storage/hint_store.h"
-#include "storage/range_walk.h"
 #include "tests/storage/support/sample_records.h"
 #include "tests/storage/support/store_fixture.h"
 
@@ -233,7 +233,10 @@ TEST(RecordStore, TheIndexForgetsAKeyUnlessItMayGoAgain) {
   EXPECT_FALSE(forgets("k"));  // as the engine says
   fixture.put("k", "v");
   ASSERT_TRUE(fixture.commit().ok());
-  EXPECT_TRUE(is_indexed(fixture, "k"));
+  EXPECT_FALSE(is_indexed(fixture, "k"));
+  // Releases before 0.6.0 leave the entry behind.
+  fixture.store->stage(Family::kDigests, transient_key(place("k").storage_key), "");
+  ASSERT_TRUE(fixture.commit().ok());
   fixture.kill();
   fixture.disk.set_blocking_share(1, 1);
   EXPECT_FALSE(forgets("k"));  // only the disk knows

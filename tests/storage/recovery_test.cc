@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "storage/range_walk.h"
+#include "storage/expiry/transient_index.h"
 #include "tests/storage/support/sample_records.h"
 #include "tests/storage/support/store_fixture.h"
 

@@ -38,6 +38,8 @@ constexpr Duration kBetweenRestarts = seconds(2);
 constexpr Duration kClosingMax = seconds(60);
 constexpr uint32_t kPartitions[] = {8, 16, 64};
 // Several groups of digests, and several offers of former ranges; slow.
+// Under the smaller limits, rows give up their positions and get them back.
+constexpr MapLimits kMapLimits[] = {{}, {.short_list = 2, .parts_of_partition = 2}, {.positions_max = 24}};
 constexpr uint32_t kManyPartitions = 512;
 constexpr uint64_t kManyPartitionsOneIn = 40;
 constexpr uint64_t kHashedOneIn = 10;
@@ -262,6 +264,8 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.on_directory_broken = [this, number](const Status& why) {
     note(*nodes_[number], Violation{"directory", why.message()});
   };
+  settings.map_limits = kMapLimits[settings.seed % std::size(kMapLimits)];
+  settings.on_map_wrong = [this, number](const Violation& violation) { note(*nodes_[number], violation); };
   // No simulated fault loses a record silently. So either the leaf is wrong, or the node's check of it is.
   settings.on_loss_noted = [this, number] {
     note(*nodes_[number], Violation{"leaves", "it has found a leaf that doesn't match its data"});

@@ -334,5 +334,21 @@ TEST(Scrubber, AnswersThoseThatWaitWhenTheirTimeIsOverOrTheLifeEnds) {
   ASSERT_EQ(outbox.envelopes().size(), 1U);
 }
 
+TEST(Scrubber, CorrectsABucketMapThatHidesARecord) {
+  ScrubbedNode node;
+  node.fixture.put("k", "v");
+  node.commit();
+  const Partition partition = StoreFixture::place("k").partition;
+  BucketMap& map = node.fixture.store->bucket_map();
+  RowTable wrong = map.table();
+  wrong.install(partition, map.table().hash(partition), {});
+  map.adopt(wrong);
+
+  EXPECT_EQ(node.scrub().problems.size(), 1U);
+
+  EXPECT_EQ(map.table().counts(partition).keys, 1U);
+  EXPECT_EQ(node.scrub().problems.size(), 0U);
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -33,6 +33,11 @@ class SweeperTest : public testing::Test {
     store.stage(place, store.encoded(place, key, record), **store.newest_head(place));
     cluster_.run();
   }
+  // Releases before 0.6.0 write such entries, and leave them behind when a key stops being transient.
+  void leave_empty_entry(const std::string& key) {
+    node().fixture.store->stage(Family::kDigests, transient_key(cluster_.place(key).storage_key), "");
+    cluster_.run();
+  }
   static Record tombstone_of(const Actor& actor, uint64_t counter, HybridTime time = 1) {
     Record record;
     record.context.vector.raise(actor, counter);
@@ -175,7 +180,8 @@ TEST_F(SweeperTest, KeysThatAreNoTransientOnesAnyMoreAreForgotten) {
   put("k", 9'000'000);
   ASSERT_EQ(index().size(), 1U);
   put("k");
-  ASSERT_EQ(index().size(), 1U) << "it is taken out lazily";
+  EXPECT_TRUE(index().empty());
+  leave_empty_entry("k");
   const PurgeReport report = purged();
   cluster_.run();
   EXPECT_EQ(report.erased, 0U);
@@ -302,6 +308,75 @@ TEST_F(SweeperTest, AnExpiredValueGoesByItselfAfterTheSkewBound) {
   EXPECT_EQ(records(), 0U);
   EXPECT_EQ(node().environment->statistics.expired_erased, 1U);
   EXPECT_EQ(node().environment->statistics.tombstones_erased, 0U);
+}
+
+TEST_F(SweeperTest, AValueThatExpiresSoonerThanTheOthersGoesInTime) {
+  node().sweeper->set_time_trusted(true);
+  put("k", 3'600'000);
+  purged();
+
+  put("k", 1'000);
+  run_for(milliseconds(6'500));
+
+  EXPECT_EQ(records(), 0U);
+}
+
+TEST_F(SweeperTest, ReadsNoRecordBeforeItIsDueAndStillCountsIt) {
+  node().sweeper->set_time_trusted(true);
+  for (int i = 0; i < 100; ++i) put(std::to_string(i), 3'600'000);
+  const uint64_t before = node().fixture.disk.records_read();
+
+  purged();
+  EXPECT_EQ(statistic("transient.records"), 100);
+  put("another", 3'600'000);
+  purged();
+
+  EXPECT_EQ(statistic("transient.records"), 101);
+  EXPECT_EQ(node().fixture.disk.records_read(), before);
+}
+
+TEST_F(SweeperTest, FillsInAnOldEntryAtItsFirstReading) {
+  put("k", 10'000);
+  leave_empty_entry("k");
+  cluster_.kill(1);
+  cluster_.start(1);
+  node().sweeper->set_time_trusted(true);
+  node().fixture.disk.set_blocking_share(1, 1);  // No cache has the record.
+
+  purged();
+  node().fixture.disk.set_blocking_share(0, 1);
+  cluster_.run();
+
+  const TransientSlice slice = *transient_slice(*node().fixture.engine, {.expired_until_ms = 0});
+  EXPECT_EQ(slice.not_due, 1U);
+  run_for(milliseconds(15'500));
+  EXPECT_EQ(records(), 0U);
+}
+
+TEST_F(SweeperTest, LeavesTheEntryOfAKeyThatHasChangedSinceItsReading) {
+  put("k", 3'600'000);
+  leave_empty_entry("k");
+  cluster_.pass(milliseconds(10));
+  TransientRead read = read_from(*node().fixture.engine, node().transient_reads.at(0));
+  node().transient_reads.clear();
+  remove("k");
+
+  MessageOutbox outbox;
+  node().sweeper->on(read, {cluster_.now, cluster_.wall_now}, outbox);
+  cluster_.run();
+
+  EXPECT_EQ(purged().erased, 1U);
+}
+
+TEST_F(SweeperTest, ReadsAgainWhatAFailedTurnHasNotSeen) {
+  remove("k");
+  cluster_.pass(milliseconds(10));
+  TransientRead read{node().transient_reads.at(0).ticket, unavailable("no disk"), {}};
+  node().transient_reads.clear();
+  MessageOutbox outbox;
+  node().sweeper->on(read, {cluster_.now, cluster_.wall_now}, outbox);
+
+  EXPECT_EQ(purged().erased, 1U);
 }
 
 // Row B92.

@@ -228,6 +228,8 @@ TEST(Scans, ACursorHoldsNoKeyOfAnotherBucket) {
     cluster.put(
         1,
         {.bucket = "lww", .key = cat("private", i), .change = PutValue{std::string(size_t{4} << 20, 'v')}});
+  RecordStore& store = *cluster.node(1).fixture.store;
+  store.bucket_map().adopt(RowTable(store.leaves()));  // Every partition is walked, as after a crash.
 
   std::vector<std::string> scanned;
   size_t ends_in_other_bucket = 0;

@@ -48,11 +48,14 @@ TEST(DeleteMarkers, AreNotErasedLikeTombstones) {
 TEST(DeleteMarkers, AreNotRetiredWhileAnOwnerIsSilent) {
   ScriptedRing ring(3, "123");
   leave_an_unchosen_write(ring, "32");
+  const auto unrefused_rounds = [&ring] {
+    return ring.statistics_at('1').rounds - ring.statistics_at('1').refused_ballots;
+  };
+  const uint64_t rounds_with_delete = unrefused_rounds() + 1;
   EXPECT_TRUE(ring.write("12", delete_of_key()).is_ok());
-  const uint64_t rounds = ring.statistics_at('1').rounds;
 
   ring.collect("12");
-  EXPECT_GT(ring.statistics_at('1').rounds, rounds);
+  EXPECT_GT(unrefused_rounds(), rounds_with_delete);
   ring.pull("12", "3");
   EXPECT_TRUE(ring.get("12").is_ok());
 

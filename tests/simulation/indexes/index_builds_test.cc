@@ -31,12 +31,13 @@ TEST_F(IndexBuilds, WaitForEarlierBatches) {
   pass(kSecond);
   mail.open({.rounds = "123"});
   at('3').stall_disk(2 * kSecond);
-  EXPECT_EQ(end(begin('1', row_put("k", 'a'))).status, Status());
+  EXPECT_EQ(end(begin('1', row_put("under way", 'a'))).status, Status());
+  EXPECT_EQ(end(begin('1', row_put("staged", 'a'))).status, Status());
 
   change_index();
   pass(5 * kSecond);
 
-  EXPECT_EQ(entries_on(at('3')).size(), 1U);
+  EXPECT_EQ(entries_on(at('3')).size(), 2U);
 }
 
 // The partition may come back before the former owner has dropped it.

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 #include "base/text.h"
@@ -81,10 +82,13 @@ TEST_F(FarNode, AsksOneSourceForAtMost48WalksInARoundTrip) {
   put_into_different_partitions(kPartitions, 100);
   start_n3_empty();
   uint64_t most = 0;
-  for (int step = 0; step < 200 && !n3_is_complete(); ++step) {
-    const uint64_t before = counted(1).keys_sent;
-    ring_.pass(kRoundTrip - milliseconds(10));
-    most = std::max(most, counted(1).keys_sent - before);
+  constexpr Duration kStep = milliseconds(10);
+  std::deque<uint64_t> sent;  // after each step of a little less than a round trip
+  for (int step = 0; step < 6000 && !n3_is_complete(); ++step) {
+    if (std::ssize(sent) == kRoundTrip / kStep) sent.pop_front();
+    sent.push_back(counted(1).keys_sent);
+    most = std::max(most, sent.back() - sent.front());
+    ring_.pass(kStep);
   }
   EXPECT_EQ(most, 48U);
 }

@@ -20,7 +20,8 @@ std::string index_json_line(const IndexJson& json) {
 std::string build_state_cell(const IndexOfAll::Member& member) {
   if (member.progress.ready) return "ready";
   const auto percent = static_cast<int>(member.progress.share_done * 100);
-  return (member.paused.empty() ? "building, " : "paused, ") + std::to_string(percent) + " %";
+  const char* state = member.progress.failure.empty() ? "building, " : "failing, ";
+  return (member.paused.empty() ? state : "paused, ") + std::to_string(percent) + " %";
 }
 
 // Returns nullptr if no member has skipped a key.
@@ -70,13 +71,16 @@ std::string skipped_keys_warning(const IndexOfAll& index) {
 std::string indexes_text(const std::vector<IndexOfAll>& indexes) {
   if (indexes.empty()) return "there are no indexes\n";
   std::vector<Row> rows = {{"BUCKET", "INDEX", "FIELDS", "MEMBER", "STATE", "KEYS", "SKIPPED"}};
-  std::string notes = "Each member has counted its own keys, in its build or its latest check.\n";
+  std::string notes = "Each member counts its own keys.\n";
   for (const IndexOfAll& index : indexes) {
     for (const IndexOfAll::Member& member : index.members) {
       rows.push_back({index.bucket.empty() ? "(default)" : index.bucket, index.name,
                       for_standard_output(escaped(listed(index.fields))), member.name,
                       build_state_cell(member), std::to_string(member.progress.keys),
                       std::to_string(member.progress.skipped)});
+      if (member.progress.failure.empty()) continue;
+      notes += "On " + member.name + ", " + index_in_words(index.bucket, index.name) +
+               " keeps failing: " + for_standard_output(member.progress.failure) + ".\n";
     }
     if (const IndexOfAll::Member* most = member_with_most_skipped(index)) {
       notes += "In " + index_in_words(index.bucket, index.name) + ", " +
@@ -92,13 +96,15 @@ std::string indexes_json(const std::vector<IndexOfAll>& indexes, const std::vect
     IndexJson members = IndexJson::array();
     for (const IndexOfAll::Member& member : index.members) {
       const IndexProgress& progress = member.progress;
-      members.push_back({{"name", member.name},
-                         {"ready", progress.ready},
-                         {"share_done", progress.share_done},
-                         {"keys", progress.keys},
-                         {"skipped", progress.skipped},
-                         {"skipped_example",
-                          progress.skipped == 0 ? IndexJson(nullptr) : IndexJson(progress.skipped_example)}});
+      members.push_back(
+          {{"name", member.name},
+           {"ready", progress.ready},
+           {"share_done", progress.share_done},
+           {"keys", progress.keys},
+           {"skipped", progress.skipped},
+           {"skipped_example",
+            progress.skipped == 0 ? IndexJson(nullptr) : IndexJson(progress.skipped_example)},
+           {"failure", progress.failure.empty() ? IndexJson(nullptr) : IndexJson(progress.failure)}});
     }
     json["indexes"].push_back({{"bucket", index.bucket},
                                {"name", index.name},

@@ -10,7 +10,7 @@
 namespace ringkv::simulation {
 
 struct EntriesVerdict {
-  // A built index lacks an entry, or an entry is stray although no check is under way.
+  // A built index lacks an entry or has wrong counts, or an entry is stray although no check is under way.
   std::optional<Violation> violation;
   bool is_damaged = false;  // A file of records or entries can't be read, so nothing was compared.
   bool is_built = false;    // Every index is.

@@ -132,6 +132,8 @@ Node::Settings SimulatedNode::node_settings() {
       std::min(settings.admission_places_min, settings.life.bounds.requests_max / 2);
   if (settings_.window_records != 0) settings.life.leaf_limits.window_records = settings_.window_records;
   if (settings_.group_keys_max != 0) settings.life.leaf_limits.group_keys_max = settings_.group_keys_max;
+  settings.life.map_limits = settings_.map_limits;
+  settings.life.erasures_of_index_gap = 0;  // The simulated engine has no marks of erased entries.
   settings.join = settings_.others();
   settings.features = features_;
   settings.security.keyring = tls_ ? &keyring_ : nullptr;
@@ -450,8 +452,18 @@ void SimulatedNode::fail_disk(DiskCall call, uint64_t nth, DiskError error) {
 
 void SimulatedNode::end_turn() {
   if (life() != nullptr && life()->store().has_noted_loss()) settings_.on_loss_noted();
+  if (settings_.on_map_wrong) check_map();
   process_->node.on_turn_end();
   host_.flush();
+}
+
+void SimulatedNode::check_map() {
+  if (life() == nullptr || life()->store().under_way() != 0) return;
+  const RecordStore& store = life()->store();
+  const std::tuple now(life()->boot(), life()->commits(), store.bucket_map().table().unbuilt());
+  if (std::exchange(process_->map_checked, now) == now) return;
+  if (const std::optional<Violation> violation = process_->map_checker.check(store, *disk_))
+    settings_.on_map_wrong(*violation);
 }
 
 // The node gets only the ticks that the real loop would give it. The machine is looked at in between too.

@@ -7,12 +7,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "node/node.h"
 #include "storage/engine/memory_engine.h"
 #include "tools/simulation/checkers/cluster_watch.h"
+#include "tools/simulation/checkers/map_checker.h"
 #include "tools/simulation/machines/simulated_clock.h"
 #include "tools/simulation/machines/simulated_directory.h"
 #include "tools/simulation/machines/simulated_engine.h"
@@ -74,6 +76,9 @@ class SimulatedNode {
     std::function<std::string()> join_token = [] { return std::string(); };
     std::function<void(std::string json_line)> audit = nullptr;
     std::optional<Duration> queue_delay = {};
+    MapLimits map_limits = {};
+    // If this is set, the bucket map is compared with the records after each commit and each build.
+    std::function<void(const Violation&)> on_map_wrong = nullptr;
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
@@ -237,6 +242,8 @@ class SimulatedNode {
     bool stopped = false;
     Time ticked_at;
     Boot shown;  // to on_life_
+    MapChecker map_checker;
+    std::tuple<Boot, uint64_t, uint32_t> map_checked;  // at this many commits and unbuilt partitions
   };
 
   std::pair<std::string, std::string> drawn_file(Family family);
@@ -250,6 +257,7 @@ class SimulatedNode {
   void on_ended();
   void lose_unsynced();
   void end_turn();
+  void check_map();
   void tick(uint64_t process);
   void look_at_life();
   void use(std::unique_ptr<MemoryDisk> disk);

@@ -1,0 +1,67 @@
+#include "node/data_plane/map_builder.h"
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+#include "base/check.h"
+#include "base/plants.h"
+
+namespace ringkv {
+namespace {
+
+// The map keeps the changes of these keys' partitions until they are built.
+constexpr uint64_t kKeysOfMapPin = 100'000;
+constexpr Duration kMapRestMax = std::chrono::seconds(1);
+constexpr Duration kPauseAfterFailedMapStep = std::chrono::seconds(5);
+
+}  // namespace
+
+bool MapBuilder::has_work() const {
+  if (is_stopped_ || is_stepping_ || store_.has_noted_loss()) return false;
+  return build_ != nullptr || store_.bucket_map().wants_build();
+}
+
+Time MapBuilder::tick_due_at() const { return has_work() ? rests_until_ : Time::max(); }
+
+void MapBuilder::tick(Moment moment, MessageOutbox& outbox) {
+  if (!has_work() || moment.now < rests_until_) return;
+  if (build_ == nullptr) {
+    // The engine may show a batch before the map has heard of its commit.
+    if (store_.under_way() != 0 && !planted(Plant::kBuildMidBatch)) return;
+    const std::vector<Partition> partitions = store_.bucket_map().begin_build(kKeysOfMapPin);
+    build_ = std::make_unique<MapBuild>(engine_.pin(), partitions, store_.leaves().partitions());
+  }
+  is_stepping_ = true;
+  const auto work = [build = build_.get()](Engine&) { return build->step(); };
+  const auto then = [this, began_at = moment.now](const Status& status, Moment ended, MessageOutbox& later) {
+    on_step(status, began_at, ended.now, later);
+  };
+  outbox.send(self_, DiskJob{std::nullopt, work, then});
+}
+
+void MapBuilder::on_step(const Status& status, Time began_at, Time now, MessageOutbox& outbox) {
+  CHECK(is_stepping_ && build_ != nullptr);
+  is_stepping_ = false;
+  BucketMap& map = store_.bucket_map();
+  for (const auto& [partition, tally] : build_->take_finished()) {
+    if (map.finish_build(partition, tally)) continue;
+    store_.note_loss(partition);
+    outbox.staged();
+  }
+  if (!status.ok()) map.abandon_build(build_->present_partition());
+  if (!status.ok() || build_->is_done()) build_.reset();
+  rests_until_ = now + (status.ok() ? std::min(now - began_at, kMapRestMax) : kPauseAfterFailedMapStep);
+}
+
+void MapBuilder::add_to(Metrics& metrics) const {
+  const BucketMap& map = store_.bucket_map();
+  metrics.gauge("bucket_map.unbuilt", map.table().unbuilt(), "Partitions that the bucket map lacks.");
+  metrics.counter("bucket_map.built", map.built(), "Partitions that were read to build the bucket map.");
+  metrics.gauge("bucket_map.positions", map.table().positions(), "Records that the bucket map lists.");
+  metrics.gauge("bucket_map.bytes", map.table().memory_bytes(), "Memory of the bucket map's rows.");
+  metrics.counter("bucket_map.corrections", map.corrections(),
+                  "Times that a partition of the bucket map was found to be wrong.");
+}
+
+}  // namespace ringkv

@@ -1,0 +1,101 @@
+#include "replication/index/entry_slice.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "base/bytes.h"
+#include "replication/index/entries.h"
+
+namespace ringkv {
+namespace {
+
+constexpr size_t kBytesOfIndexReplyMax = size_t{1} << 20;
+constexpr size_t kGapsOfSliceMax = 8;
+
+class EntryWalk {
+ public:
+  EntryWalk(Engine& engine, EntrySlice& slice)
+      : engine_(engine),
+        slice_(slice),
+        bounds_(slice.read.bounds),
+        gap_from_(bounds_.reverse ? bounds_.upper : bounds_.lower) {}
+
+  Status run() {
+    if (bounds_.reverse) std::reverse(slice_.parts.begin(), slice_.parts.end());
+    for (const EntryRange& part : slice_.parts) {
+      const bool is_behind_known_gap =
+          bounds_.reverse ? part.upper < bounds_.upper : part.lower > bounds_.lower;
+      has_known_gap_ = has_known_gap_ || is_behind_known_gap;
+      if (Status status = walk(part); !status.ok() || is_full_) return status;
+    }
+    const EntryRange* last = slice_.parts.empty() ? nullptr : &slice_.parts.back();
+    has_known_gap_ = has_known_gap_ || last == nullptr ||
+                     (bounds_.reverse ? last->lower > bounds_.lower : last->upper < bounds_.upper);
+    if (is_gap_worth_noting()) note_gap(bounds_.reverse ? bounds_.lower : bounds_.upper);
+    return {};
+  }
+
+ private:
+  Status walk(const EntryRange& part) {
+    const std::unique_ptr<Cursor> cursor =
+        bounds_.reverse ? engine_.seek_back(Family::kIndexes, part.lower, part.upper, Caching::kOn)
+                        : engine_.seek_forward(Family::kIndexes, part.lower, part.upper, Caching::kOn);
+    const uint64_t erasures_before = slice_.erasures_passed;
+    for (; cursor->valid(); cursor->next()) {
+      slice_.erasures_passed = erasures_before + cursor->erasures_passed();
+      end_gap_at(cursor->key());
+      take(cursor->key(), cursor->value());
+      if (is_full_) return {};
+    }
+    slice_.erasures_passed = erasures_before + cursor->erasures_passed();
+    return cursor->status();
+  }
+
+  void take(std::string_view entry, std::string_view value) {
+    const std::vector<bool>& served = *slice_.served;
+    const std::optional<EntryTarget> target = target_of_entry(slice_.index, entry);
+    if (target && served[partition_of(target->token, static_cast<uint32_t>(served.size()))]) {
+      slice_.reply.entries.push_back({std::string(entry), ByteReader(value).u8()});
+      bytes_ += entry.size();
+    }
+    is_full_ = slice_.reply.entries.size() >= slice_.read.entries_max || bytes_ >= kBytesOfIndexReplyMax ||
+               ++seen_ == kIndexEntriesOfPageMax;
+    if (is_full_) slice_.reply.last = entry;
+  }
+
+  // A gap that includes a known one is noted again, so that it grows with a queue's head and stays known.
+  bool is_gap_worth_noting() const {
+    const bool has_many_marks = slice_.erasures_passed - erasures_before_gap_ >= slice_.erasures_of_gap;
+    return (has_many_marks || has_known_gap_) && slice_.gaps.size() < kGapsOfSliceMax;
+  }
+
+  void note_gap(const std::string& until) {
+    slice_.gaps.push_back(bounds_.reverse ? EntryRange{until, gap_from_} : EntryRange{gap_from_, until});
+  }
+
+  void end_gap_at(std::string_view entry) {
+    if (is_gap_worth_noting()) note_gap(bounds_.reverse ? std::string(entry) + '\0' : std::string(entry));
+    gap_from_ = entry;
+    if (!bounds_.reverse) gap_from_ += '\0';
+    erasures_before_gap_ = slice_.erasures_passed;
+    has_known_gap_ = false;
+  }
+
+  Engine& engine_;
+  EntrySlice& slice_;
+  const ScanBounds& bounds_;
+  size_t bytes_ = 0;
+  size_t seen_ = 0;
+  bool is_full_ = false;
+  // The walk has met no entry since this bound.
+  std::string gap_from_;
+  uint64_t erasures_before_gap_ = 0;
+  bool has_known_gap_ = false;
+};
+
+}  // namespace
+
+Status read_entry_slice(Engine& engine, EntrySlice& slice) { return EntryWalk(engine, slice).run(); }
+
+}  // namespace ringkv

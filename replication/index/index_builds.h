@@ -1,0 +1,74 @@
+// Builds each new index, and counts the keys of a built one again when they may be wrong
+// (docs/internals/indexes.md#builds). Each index has its own position, and the indexes take turns.
+//
+// This class does no I/O. All calls happen on the loop thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "replication/index/entry_writes.h"
+#include "replication/protocol/messages.h"
+#include "replication/protocol/ring_view.h"
+
+namespace ringkv {
+
+class IndexBuilds {
+ public:
+  struct Build {
+    std::string bucket;  // its stored name
+    BuildState state = {};
+    bool is_ready = false;
+    IndexCounts last_counts = {};  // They stand in for the state's while a ready index is counted again.
+    BatchNumber starts_after = 0;  // Records up to this batch may have been staged without their entries.
+    uint64_t last_turn = 0;
+    uint32_t failures = 0;  // in a row
+    Status failure = {};
+    Time paused_until = {};
+
+    const IndexCounts& counts() const { return is_ready && state.position ? last_counts : state.counts; }
+  };
+
+  // The references outlive this object.
+  IndexBuilds(const RingView& view, RecordStore& store, uint64_t generation)
+      : view_(view), store_(store), generation_(generation) {}
+
+  void add(uint64_t index, Build build);
+  void drop(uint64_t index);
+  const std::map<uint64_t, Build>& all() const { return builds_; }
+  bool is_idle() const { return walking_ == 0; }
+  bool has_waiting_step() const { return waiting_.has_value(); }
+
+  // Each call begins at most one step.
+  void tick(Time now, MessageOutbox& outbox);
+  void stop() { is_stopped_ = true; }
+
+  // Adds the waiting step, and the states that the batch may change.
+  void on_batch_closed(const Commit& commit, IndexBatch& batch);
+  // Returns true if a walk has ended or begun.
+  bool on_committed(IndexBatch& batch);
+
+ private:
+  void stage(uint64_t index, const Build& build);
+  void count_walking();
+  std::optional<uint64_t> next_in_turn(Time now) const;
+  TokenRanges ranges_of(const BuildStep& step);
+  void on_read(BuildStep step, const Status& status);
+  void note_result(const BuildStep& step, const Status& status);
+
+  const RingView& view_;
+  RecordStore& store_;
+  const uint64_t generation_;
+  std::map<uint64_t, Build> builds_;  // by the id of the index
+  size_t walking_ = 0;                // of those
+  uint64_t turns_ = 0;
+  Time now_;                          // at the last tick
+  bool is_stepping_ = false;          // from the worker's read to the commit
+  std::optional<BuildStep> waiting_;  // for the open batch
+  bool is_stopped_ = false;
+};
+
+}  // namespace ringkv

@@ -1,0 +1,112 @@
+// In Family::kDigests, for each partition that has records:
+//
+//   key   'b' | u32 partition, big-endian
+//   value u8 format (1) | u64 partition's hash low | u64 partition's hash high
+//         | for each bucket, in order: string stored name | string row (bucket_row.h)
+#include "storage/buckets/saved_rows.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/plants.h"
+
+namespace ringkv {
+namespace {
+
+constexpr char kSavedRowsPrefix = 'b';
+constexpr uint8_t kSavedRowsFormat = 1;
+constexpr size_t kSavedRowsBatchBytes = size_t{1} << 20;
+
+std::string saved_rows_key(Partition partition) {
+  std::string key(1, kSavedRowsPrefix);
+  ByteWriter(key).u32(__builtin_bswap32(partition));
+  return key;
+}
+
+std::string encode_saved_rows(const Hash128& hash, const NamedRows& rows) {
+  std::string value;
+  ByteWriter writer(value);
+  writer.u8(kSavedRowsFormat);
+  writer.u64(hash.low);
+  writer.u64(hash.high);
+  for (const auto& [bucket, row] : rows) {
+    const EncodedCounts counts(row.counts);
+    writer.string(bucket);
+    writer.varint(counts.bytes().size() + row.positions.bytes().size());
+    writer.bytes(counts.bytes());
+    writer.bytes(row.positions.bytes());
+  }
+  return value;
+}
+
+bool is_well_formed(const BucketRow& row) {
+  const size_t bytes = row.positions.bytes().size();
+  if (row.counts.records == 0 || bytes % sizeof(Position) != 0) return false;
+  if (row.is_listed() && row.positions.size() != row.counts.records) return false;
+  for (size_t i = 1; i < row.positions.size(); ++i) {
+    if (row.positions[i - 1] > row.positions[i]) return false;
+  }
+  return true;
+}
+
+// Returns nothing unless the value is well-formed and has this hash. The result borrows the value.
+std::optional<NamedRows> decode_saved_rows(std::string_view value, const Hash128& hash) {
+  ByteReader reader(value);
+  if (reader.u8() != kSavedRowsFormat) return std::nullopt;
+  const Hash128 saved_hash{.low = reader.u64(), .high = reader.u64()};
+  if (saved_hash != hash && !planted(Plant::kTrustSavedMap)) return std::nullopt;
+  NamedRows rows;
+  while (!reader.at_end()) {
+    const std::string_view bucket = reader.string(value.size());
+    const BucketRow row = decode_row(reader.string(value.size()));
+    const bool is_in_order = rows.empty() || rows.back().bucket < bucket;
+    if (!is_in_order || !is_well_formed(row)) return std::nullopt;
+    rows.push_back({bucket, row});
+  }
+  if (!reader.ok() || rows.empty()) return std::nullopt;
+  return rows;
+}
+
+}  // namespace
+
+Status save_rows(Engine& engine, const RowTable& table) {
+  const std::unique_ptr<Batch> batch = engine.new_batch();
+  for (Partition partition = 0; partition < table.partitions(); ++partition) {
+    if (!table.is_built(partition) || table.is_saved(partition)) continue;
+    NamedRows rows = table.rows_of(partition);
+    std::sort(rows.begin(), rows.end(),
+              [](const NamedRow& a, const NamedRow& b) { return a.bucket < b.bucket; });
+    if (rows.empty()) {
+      batch->erase(Family::kDigests, saved_rows_key(partition));
+    } else {
+      batch->put(Family::kDigests, saved_rows_key(partition), encode_saved_rows(table.hash(partition), rows));
+    }
+    if (batch->bytes() < kSavedRowsBatchBytes) continue;
+    if (Status status = engine.write(*batch, /*sync=*/false); !status.ok()) return status;
+  }
+  return batch->empty() ? Status() : engine.write(*batch, /*sync=*/false);
+}
+
+Result<RowTable> recover_rows(Engine& engine, const LeafTable& leaves, const MapLimits& limits) {
+  RowTable table(leaves);
+  table.set_limits(limits);
+  if (table.unbuilt() == 0) return table;
+  const std::unique_ptr<Cursor> cursor =
+      engine.seek(Family::kDigests, std::string(1, kSavedRowsPrefix), std::string(1, kSavedRowsPrefix + 1));
+  for (; cursor->valid(); cursor->next()) {
+    ByteReader key(cursor->key().substr(1));
+    const Partition partition = __builtin_bswap32(key.u32());
+    if (!key.finished() || partition >= table.partitions() || table.is_built(partition)) continue;
+    const Hash128& hash = leaves.partition_hash(partition);
+    const std::optional<NamedRows> rows = decode_saved_rows(cursor->value(), hash);
+    if (!rows) continue;
+    table.install(partition, hash, *rows);
+    table.note_saved(partition);
+  }
+  if (!cursor->status().ok()) return cursor->status();
+  return table;
+}
+
+}  // namespace ringkv
