@@ -121,8 +121,12 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
           }),
       pins_({store_.actor(), settings.token, settings.leaf_limits},
             {environment.clock, *engine_, store_, hints_, wholeness_, committer_, jobs_, reads_,
-             coordinator_.puts_refused(), [this](MessageOutbox& outbox) {
+             coordinator_.puts_refused(),
+             [this](MessageOutbox& outbox) {
                if (!failed_) perform(outbox);
+             },
+             [this](const Status& damage) {
+               if (!failed_) callbacks_.damaged(damage);
              }}) {
   // Hints may arrive before the first tick has set the pace.
   convergence_.pace_transfers({.has_just_returned = true});

@@ -89,6 +89,7 @@ void Pins::release(NodeId from, const PinRequest& request, MessageOutbox& outbox
 
 void Pins::on_opened(Pin& pin, Status status) {
   --pin.jobs;
+  const Status damage = status.code() == StatusCode::kCorruption ? status : Status();
   PinReply reply = pin.reply;
   reply.step = PinStep::kRelease;
   reply.status = pin.state == State::kDropped ? unavailable("has dropped the moment") : std::move(status);
@@ -103,6 +104,8 @@ void Pins::on_opened(Pin& pin, Status status) {
   outbox.send(pin.keeper, std::move(reply));
   free_dropped();
   parts_.perform(outbox);
+  // A pin shares its files with the live store, which may have no reason to read them before its next start.
+  if (!damage.ok()) parts_.damaged(damage);
 }
 
 bool Pins::serve(NodeId from, const ReplicaScan& scan, Moment moment, MessageOutbox& outbox) {

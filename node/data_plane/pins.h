@@ -33,6 +33,7 @@ class Pins {
     LifeReads& reads;
     const std::string& puts_refused;
     std::function<void(MessageOutbox&)> perform;  // for the results of workers
+    std::function<void(const Status&)> damaged;   // It may end the store's boot.
   };
 
   Pins(PinnedReplica::Settings settings, Parts parts)

@@ -31,6 +31,18 @@ TEST_F(MomentExports, ReadABucketThatWasDroppedSince) {
   EXPECT_EQ(text_in(cut), kAtFirst);
 }
 
+// Every later backup would otherwise lack this member (seed 27020208).
+TEST_F(MomentExports, MakeAMemberSetAsideAFileThatOnlyItsPinReads) {
+  const Boot boot = at('1').life()->boot();
+  at('1').damage(Family::kDigests);
+
+  take_cut();
+  pass(kSecond);
+
+  ASSERT_NE(at('1').life(), nullptr);
+  EXPECT_NE(at('1').life()->boot(), boot);
+}
+
 // The keeper reads itself and one other owner.
 TEST_F(MomentExports, ShowAWriteThatTheKeeperHasMissed) {
   hold(cat("write n", std::string(1, follower())));
