@@ -606,6 +606,8 @@ RINGKV_PLANT(kRepairKeepsGap, "repair-keeps-gap", "a corrected entry doesn't cut
              "simulation:IndexGaps.AreCutByACorrection")
 RINGKV_PLANT(kGapOutlivesRead, "gap-outlives-read", "an entry that is added during a read doesn't cut what it finds",
              "simulation:IndexGaps.AreCutWhileTheyAreRead")
+RINGKV_PLANT(kMoveIntoGap, "move-into-gap", "a read misses a key that moves into a range that it skips",
+             "simulation:IndexGaps.HideNoKeyThatMovesIntoThemDuringARead")
 
 // The bucket map and the sweeper's due times
 RINGKV_PLANT(kMapSkipsTombstones, "map-skips-tombstones", "a record without a value has no position", "seeds")

@@ -24,6 +24,12 @@ std::vector<EntryRange> EmptyRanges::to_read(const EntryRange& bounds) const {
 
 EmptyRanges::Ticket EmptyRanges::begin_read() { return *reads_.insert(added_before_ + added_.size()); }
 
+std::optional<std::vector<std::string_view>> EmptyRanges::added_since(Ticket ticket) const {
+  if (ticket < added_before_) return std::nullopt;
+  return std::vector<std::string_view>(added_.begin() + static_cast<ptrdiff_t>(ticket - added_before_),
+                                       added_.end());
+}
+
 void EmptyRanges::end_read(Ticket ticket, const std::vector<EntryRange>& found_empty) {
   const auto read = reads_.find(ticket);
   CHECK(read != reads_.end());

@@ -8,8 +8,10 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace ringkv {
@@ -36,6 +38,8 @@ class EmptyRanges {
   std::vector<EntryRange> to_read(const EntryRange& bounds) const;
   // Each read begins before it takes its parts and its snapshot, and must end once.
   Ticket begin_read();
+  // Returns the entries that were added since a read began, or nothing if they were too many.
+  std::optional<std::vector<std::string_view>> added_since(Ticket ticket) const;
   void end_read(Ticket ticket, const std::vector<EntryRange>& found_empty);
 
   // Call this for each new entry, after its commit and before its write is acknowledged.

@@ -12,6 +12,13 @@ namespace {
 
 constexpr size_t kBytesOfIndexReplyMax = size_t{1} << 20;
 constexpr size_t kGapsOfSliceMax = 8;
+constexpr uint8_t kSizeBitsOfLateEntry = 16;  // This is a guess, by which a page only sizes its rounds.
+
+bool is_served_entry(const EntrySlice& slice, std::string_view entry) {
+  const std::vector<bool>& served = *slice.served;
+  const std::optional<EntryTarget> target = target_of_entry(slice.index, entry);
+  return target && served[partition_of(target->token, static_cast<uint32_t>(served.size()))];
+}
 
 class EntryWalk {
  public:
@@ -53,9 +60,7 @@ class EntryWalk {
   }
 
   void take(std::string_view entry, std::string_view value) {
-    const std::vector<bool>& served = *slice_.served;
-    const std::optional<EntryTarget> target = target_of_entry(slice_.index, entry);
-    if (target && served[partition_of(target->token, static_cast<uint32_t>(served.size()))]) {
+    if (is_served_entry(slice_, entry)) {
       slice_.reply.entries.push_back({std::string(entry), ByteReader(value).u8()});
       bytes_ += entry.size();
     }
@@ -97,5 +102,26 @@ class EntryWalk {
 }  // namespace
 
 Status read_entry_slice(Engine& engine, EntrySlice& slice) { return EntryWalk(engine, slice).run(); }
+
+void add_late_entries(const std::vector<std::string_view>& late, EntrySlice& slice) {
+  using Entry = IndexReadReply::Entry;
+  const ScanBounds& bounds = slice.read.bounds;
+  std::vector<Entry>& entries = slice.reply.entries;
+  const size_t found = entries.size();
+  for (const std::string_view entry : late) {
+    const bool is_behind_walk = !slice.reply.last.empty() && bounds.precedes(slice.reply.last, entry);
+    if (bounds.contains(entry) && !is_behind_walk && is_served_entry(slice, entry))
+      entries.push_back({std::string(entry), kSizeBitsOfLateEntry});
+  }
+  if (entries.size() == found) return;
+  std::stable_sort(entries.begin(), entries.end(),
+                   [&bounds](const Entry& a, const Entry& b) { return bounds.precedes(a.key, b.key); });
+  const auto is_same = [](const Entry& a, const Entry& b) { return a.key == b.key; };
+  entries.erase(std::unique(entries.begin(), entries.end(), is_same), entries.end());
+  const size_t entries_max = std::clamp<size_t>(slice.read.entries_max, 1, kIndexEntriesOfPageMax);
+  if (entries.size() <= entries_max) return;
+  entries.resize(entries_max);
+  slice.reply.last = entries.back().key;
+}
 
 }  // namespace ringkv

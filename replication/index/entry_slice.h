@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "base/ring/index_description.h"
@@ -26,5 +27,8 @@ struct EntrySlice {
 };
 
 Status read_entry_slice(Engine& engine, EntrySlice& slice);
+
+// Adds those entries to the reply that lie in the range that it covers. This does no I/O.
+void add_late_entries(const std::vector<std::string_view>& late, EntrySlice& slice);
 
 }  // namespace ringkv

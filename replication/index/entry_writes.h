@@ -2,6 +2,7 @@
 // other write can come between its reads and the batch. Nothing else decides an entry.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -33,6 +34,8 @@ struct IndexBatch {
   uint64_t corrections = 0;             // the suspects that were wrong
   std::vector<std::string> added = {};  // new entries, except those of builds
   Status step_status = {};
+  // It is set before the batch is written. From then on, the loop may read `added`.
+  std::unique_ptr<std::atomic<bool>> is_complete = std::make_unique<std::atomic<bool>>(false);
 };
 
 Status complete_batch(Engine& engine, IndexBatch& work, Batch& batch);

@@ -142,6 +142,11 @@ std::vector<std::string> IndexCheck::on_committed(BatchNumber batch) {
   return std::move(work->added);
 }
 
+std::span<const std::string> IndexCheck::added_under_way() const {
+  if (under_way_ == nullptr || !under_way_->is_complete->load()) return {};
+  return under_way_->added;
+}
+
 bool IndexCheck::run() {
   if (builds_.all().empty()) return false;
   ask_for(CheckWalk::kRecords);

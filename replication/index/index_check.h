@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,8 @@ class IndexCheck final : public ProtocolCore {
   void on_batch_closed(Commit& commit);
   // Returns the entries that the batch has added, except those of builds.
   std::vector<std::string> on_committed(BatchNumber batch);
+  // Returns those of the batch under way, if the engine may show that batch already.
+  std::span<const std::string> added_under_way() const;
 
   void tick(Moment moment, MessageOutbox& outbox) override;
   Time tick_due_at() const override;

@@ -1,6 +1,8 @@
 #include "replication/index/index_reader.h"
 
 #include <algorithm>
+#include <optional>
+#include <span>
 #include <utility>
 
 #include "base/plants.h"
@@ -71,10 +73,29 @@ void IndexReader::on(NodeId from, IndexRead read, Moment /*moment*/, MessageOutb
       parts_.view.self(),
       DiskJob{slice->read.deadline, [slice](Engine& engine) { return read_entry_slice(engine, *slice); },
               [this, from, slice, ticket](const Status& result, Moment moment, MessageOutbox& later) {
-                if (!result.ok()) slice->gaps.clear();
-                empty_.end_read(ticket, slice->gaps);
-                on_slice(from, *slice, result, moment.now, later);
+                on_slice(from, *slice, end_read(ticket, *slice, result), moment.now, later);
               }});
+}
+
+// A write during the read may have moved a key into a range that the read has skipped, and erased its old
+// entry. The reply therefore also names the entries that were added meanwhile.
+Status IndexReader::end_read(EmptyRanges::Ticket ticket, EntrySlice& slice, Status status) {
+  const ScanBounds& bounds = slice.read.bounds;
+  const bool has_skipped =
+      slice.parts.size() != 1 || slice.parts.front() != EntryRange{bounds.lower, bounds.upper};
+  if (status.ok() && has_skipped && !planted(Plant::kMoveIntoGap)) {
+    std::optional<std::vector<std::string_view>> late = empty_.added_since(ticket);
+    if (late) {
+      const std::span<const std::string> under_way = parts_.check.added_under_way();
+      late->insert(late->end(), under_way.begin(), under_way.end());
+      add_late_entries(*late, slice);
+    } else {
+      status = overloaded("too many writes have overtaken its read of the index");
+    }
+  }
+  if (!status.ok()) slice.gaps.clear();
+  empty_.end_read(ticket, slice.gaps);
+  return status;
 }
 
 void IndexReader::on_slice(NodeId to, EntrySlice& slice, Status status, Time now, MessageOutbox& outbox) {

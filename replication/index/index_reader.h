@@ -43,6 +43,7 @@ class IndexReader final : public ProtocolCore {
 
  private:
   Status check_may_answer(uint64_t index);
+  Status end_read(EmptyRanges::Ticket ticket, EntrySlice& slice, Status status);
   void on_slice(NodeId to, EntrySlice& slice, Status status, Time now, MessageOutbox& outbox);
 
   const Parts parts_;

@@ -55,6 +55,18 @@ TEST_F(IndexGaps, AreCutWhileTheyAreRead) {
   EXPECT_EQ(listed("1", 'b'), written);
 }
 
+// The read skips the empty range, and its late snapshot no longer has the old entry (seed 27050204).
+TEST_F(IndexGaps, HideNoKeyThatMovesIntoThemDuringARead) {
+  EXPECT_EQ(listed("1"), "first last");
+  at('1').delay_disk(Lane::kRead, 20 * kSecond);
+  const Reply scan = begin('1', scan_of_status('a'), 60 * kSecond);
+  at('1').delay_disk(Lane::kRead, Duration());
+
+  EXPECT_EQ(end(begin('1', row_put("last", 'a', 0))).status, Status());
+
+  EXPECT_EQ(keys_listed(end(scan)), "last first");
+}
+
 class IndexCosts : public testing::Test, public IndexedRing {
  protected:
   static constexpr size_t kRows = 200;
