@@ -85,7 +85,7 @@ Status complete_batch(Engine& engine, IndexBatch& work, Batch& batch) {
     if (must_write)
       batch.put(Family::kMeta, build_state_key(index), encode_build_state(state, work.generation));
   }
-  work.is_complete->store(true);
+  work.complete.set();
   return {};
 }
 

@@ -2,7 +2,6 @@
 // other write can come between its reads and the batch. Nothing else decides an entry.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,6 +10,7 @@
 
 #include "replication/index/build_step.h"
 #include "replication/index/entries.h"
+#include "storage/commit_signal.h"
 #include "storage/record_store.h"
 
 namespace ringkv {
@@ -35,7 +35,7 @@ struct IndexBatch {
   std::vector<std::string> added = {};  // new entries, except those of builds
   Status step_status = {};
   // It is set before the batch is written. From then on, the loop may read `added`.
-  std::unique_ptr<std::atomic<bool>> is_complete = std::make_unique<std::atomic<bool>>(false);
+  CommitSignal complete = {};
 };
 
 Status complete_batch(Engine& engine, IndexBatch& work, Batch& batch);

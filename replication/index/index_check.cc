@@ -143,7 +143,7 @@ std::vector<std::string> IndexCheck::on_committed(BatchNumber batch) {
 }
 
 std::span<const std::string> IndexCheck::added_under_way() const {
-  if (under_way_ == nullptr || !under_way_->is_complete->load()) return {};
+  if (under_way_ == nullptr || !under_way_->complete.is_set()) return {};
   return under_way_->added;
 }
 
