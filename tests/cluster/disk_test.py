@@ -1,7 +1,9 @@
 """Disks that are full, fail or lie, under a real kvnode: rows B80, B82, B85, B86."""
+import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -209,22 +211,34 @@ class DamagedFiles(unittest.TestCase):
         self.assertIn("CORRUPTION", node.err())
         return False
 
+    def ask_once_reopened(self, node, *words):
+        """Background work can find the damage at any moment, and the node then reopens its store."""
+        answers = []
+
+        def is_answered():
+            answers.append(node.kvctl(*words))
+            return not re.search(rb"reopening its store|setting a damaged file aside", answers[-1].stderr)
+        wait_until(is_answered, "the store to be reopened")
+        return answers[-1]
+
+    def stats_of(self, node):
+        return json.loads(self.ask_once_reopened(node, "--json", "stats").stdout)
+
     def check_what_is_there(self, node, values):
         """Every value is right, or refused with the reason, or, where loss was reported or accepted, missing."""
-        lossy = node.json("stats")["store.log_damaged"] == 1
+        lossy = self.stats_of(node)["store.log_damaged"] == 1
         for key, value in list(values.items())[::3]:  # a refusal is tried again, and takes its time
-            answer = node.kvctl("get", key)
+            answer = self.ask_once_reopened(node, "get", key)
             if answer.returncode == DONE:
                 self.assertEqual(answer.stdout, value, key)
             elif answer.returncode == NOT_FOUND:
                 self.assertTrue(lossy, f"{key} is missing and nothing was said")
             else:
-                self.assertRegex(answer.stderr,
-                                 rb"(damaged/\d+\.sst|damaged log held) .*--accept-loss|setting a damaged file aside")
+                self.assertRegex(answer.stderr, rb"(damaged/\d+\.sst|damaged log held) .*--accept-loss")
 
     def check_that_loss_can_be_accepted(self, node, values):
         """There is no other owner: what is left is served once an operator says so, and the node is as any other."""
-        if node.json("stats")["partitions.incomplete"] == 0:
+        if self.stats_of(node)["partitions.incomplete"] == 0:
             return
         self.assertEqual(node.kvctl("repair", "--accept-loss").returncode, DONE)
         for key, value in values.items():
