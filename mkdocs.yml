@@ -45,6 +45,8 @@ nav:
       - docs/go.md
       - docs/clients.md
       - docs/embedding.md
+      - docs/sharing.md
+      - docs/growing.md
       - docs/c-api.md
   - Operations:
       - docs/deployment.md

@@ -629,3 +629,11 @@ RINGKV_PLANT(kBuildUnaudited, "build-unaudited", "a build doesn't compare its re
 RINGKV_PLANT(kTrustSavedMap, "trust-saved-map", "saved rows count although their partition has changed", "seeds")
 RINGKV_PLANT(kExpiryNotLowered, "expiry-not-lowered", "a new expiring value doesn't make its partition due sooner",
              "replication:SweeperTest.AValueThatExpiresSoonerThanTheOthersGoesInTime")
+
+// Embedded stores
+RINGKV_PLANT(kStopBeforeClientsHangUp, "stop-before-clients-hang-up", "a shared store's node stops while a process still sends",
+             "simulation:SharedStores.LoseNoWriteOfASlowProcessInAHandover")
+RINGKV_PLANT(kLoneStoreWaitsToRetire, "lone-store-waits-to-retire", "a lone store retires its boots only after the usual pauses",
+             "simulation:LoneStores.KeepContextsShortThroughShortRuns")
+RINGKV_PLANT(kSalvageSkipsFailed, "salvage-skips-failed", "a salvage leaves out a partition whose owner has failed to read it",
+             "simulation:Salvage.FailsRatherThanLeaveOutWhatASurvivorCannotRead")

@@ -49,6 +49,9 @@ class ClientLink {
   bool usable() const { return serving() && !silent_ && !stopping_; }
   // The node still answers the requests that it has, but takes no more.
   void on_stopping() { stopping_ = true; }
+  void set_local(bool is_local) { is_local_ = is_local; }
+  // The node of a shared store goes on serving until its clients have hung up, so that it loses no request.
+  bool is_ready_for_handover() const { return is_local_ && stopping_ && unanswered_ == 0; }
   bool overdue(Time now) const { return dialing() && now >= give_up_at_; }
   bool awaits_answer() const { return dialing() || quiet_since_.has_value(); }
 
@@ -106,6 +109,7 @@ class ClientLink {
   std::optional<Time> asked_at_;
   bool silent_ = false;
   bool stopping_ = false;
+  bool is_local_ = false;
   bool takes_conditions_ = false;
   bool takes_atomic_ = false;
 };

@@ -11,8 +11,12 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text.h"
 #include "ringkv/credentials.h"
 #include "runtime/local_node.h"
+#include "runtime/local_socket.h"
+#include "runtime/private_files.h"
+#include "runtime/sharing_group.h"
 #include "runtime/tls/tls_client.h"
 #include "util/local_path.h"
 
@@ -22,10 +26,8 @@ namespace {
 // Opens TLS streams that trust the CA which a credentials file holds now.
 class CredentialsFileOpener {
  public:
-  CredentialsFileOpener(const std::string& path, StreamOpener first) : opener_(std::move(first)) {
-    std::error_code ignored;
-    path_ = std::filesystem::absolute(path, ignored);  // The program may change its working directory.
-  }
+  CredentialsFileOpener(const std::string& path, StreamOpener first)
+      : path_(absolute_path(path)), opener_(std::move(first)) {}
 
   std::unique_ptr<Stream> operator()(int socket, const StreamOrigin& origin) {
     follow_file();
@@ -68,8 +70,16 @@ Result<ClientLogin> tls_login(ClientOptions options, const TlsClientSettings& se
 
 Result<ClientLogin> login_by_data_directory(ClientOptions options) {
   if (Status status = check_local_path(options.data_directory); !status.ok()) return status;
-  const Result<LocalNode> node = read_local_node(options.data_directory);
+  const std::string given = std::exchange(options.data_directory, absolute_path(options.data_directory));
+  const bool is_running = is_node_running_in(given);
+  if (SharingGroup::exists(given) && (!is_running || may_exist(socket_path_of(given))))
+    return login_by_socket(std::move(options));
+  const Result<LocalNode> node = read_local_node(given);
   if (!node.ok()) return node.status();
+  if (!is_running) {
+    return unavailable(cat("no node runs in ", given,
+                           "; start it, or use `kvctl --open DIR` if the store has no other member"));
+  }
   options.nodes = {node->address};
   options.route = false;
   if (node->key_file.empty()) return ClientLogin{std::move(options), open_plain_stream};
@@ -102,6 +112,12 @@ Result<ClientLogin> login_by_ca(ClientOptions options) {
 }
 
 }  // namespace
+
+ClientLogin login_by_socket(ClientOptions options) {
+  options.nodes = {socket_path_of(options.data_directory)};
+  options.route = false;
+  return {std::move(options), open_plain_stream, true};
+}
 
 Result<ClientLogin> login_of(const ClientOptions& options) {
   const bool by_file = !options.credentials_file.empty();

@@ -10,7 +10,11 @@ namespace ringkv {
 struct ClientLogin {
   ClientOptions options;  // with the nodes and the token of the files that it names
   StreamOpener opener;
+  bool is_shared = false;  // The only node is the path of a shared store's socket.
 };
+
+// `options.data_directory` is absolute.
+ClientLogin login_by_socket(ClientOptions options);
 
 // INVALID_ARGUMENT if the options contradict each other or a file can't be used.
 //

@@ -50,6 +50,16 @@ void ClientPool::shut_down() {
   waits_.shut_down();
 }
 
+void ClientPool::dial() {
+  router_.home().want(clock_.now());
+  router_.home().node().dial(clock_.now());
+}
+
+Status ClientPool::failure() const {
+  const ClientHome& home = router_.home();
+  return home.failures().empty() ? Status() : home.failure(home.failure_text());
+}
+
 void ClientPool::tell_connected() {
   if (!on_connected_) return;
   const ClientHome& home = router_.home();
@@ -68,8 +78,10 @@ ClientLink* ClientPool::link_of(ConnectionId connection) const {
 }
 
 void ClientPool::on_connected(ConnectionId connection, const VerifiedIdentity& identity) {
-  if (ClientLink* link = link_of(connection))
-    link->greet(codec_, identity.encrypted ? ground_.options.token : std::string(), clock_.now());
+  ClientLink* const link = link_of(connection);
+  if (link == nullptr) return;
+  link->set_local(identity.is_local);
+  link->greet(codec_, identity.encrypted ? ground_.options.token : std::string(), clock_.now());
 }
 
 size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available) {
@@ -95,6 +107,10 @@ size_t ClientPool::on_bytes(ConnectionId connection, std::string_view available)
                            .with_reason(wrong.reason()));
     }
   }
+  if (link_of(connection) == link && link->is_ready_for_handover()) {
+    link->close();
+    on_lost(*link, false, cat("the node at ", link->node().address(), " is stopping"));
+  }
   requests_.send_waiting(*link);
   return link_of(connection) == link ? used : available.size();
 }
@@ -114,6 +130,7 @@ Status ClientPool::take_frame(ClientLink& link, const Frame& frame) {
     link.note_answer_time(clock_.now() - link.greeted_at());
     on_served(link);
   } else {
+    ++refusals_;
     link.close();
     // A node of another cluster or release has not judged our login.
     on_failed(link, welcome.ok() ? unavailable(wrong.to_string()).with_reason(wrong.reason())

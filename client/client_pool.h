@@ -42,6 +42,14 @@ class ClientPool final : public TransportHandler {
   void on_tick(Time now);
   Time tick_due_at() const;  // see LoopHandler
 
+  // These functions let a shared store follow its node from one process to the next.
+  bool is_served() const { return router_.home().serving(); }
+  void dial();  // without the usual pauses
+  void hang_up() { router_.home().node().hang_up(); }
+  Status failure() const;
+  uint64_t refusals() const { return refusals_; }
+  bool has_requests() const { return !requests_.is_idle(); }
+
   // The given node that serves what isn't routed, or is tried.
   const std::string& node() const { return router_.home().node().address(); }
   // nullptr: none are known.
@@ -82,6 +90,7 @@ class ClientPool final : public TransportHandler {
   Time fetch_at_ = Time::max();
   Duration refresh_pause_;
   Time last_tick_;
+  uint64_t refusals_ = 0;  // of greetings
 };
 
 }  // namespace ringkv

@@ -19,10 +19,10 @@ set(RINGKV_LARGE_UNIT_NAMES cold io core main)
 set(RINGKV_LARGE_UNIT_cold
   "^client/(backup|api/(admin|lock|mirror))/"
   "^client/api/json/json_(credentials|reports)\\."
-  "^node/(monitoring|security)/"
-  "^node/c_api/(bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
+  "^node/(monitoring|security|sharing)/"
+  "^node/c_api/(backup_calls|bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."
-  "^node/(db_options|security_options|site_health|store_recovery)\\."
+  "^node/(closing_at_exit|db_options|ignored_options|security_options|site_health|store_recovery)\\."
   "^node/doors/http/(admin/|pages/|keys/group_sample_route\\.)"
   "^replication/topology/"
   "^wire/client/wire_codec_(plans|reports)\\."

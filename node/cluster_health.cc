@@ -592,6 +592,11 @@ class HealthJudge {
       lines.push_back(cat("each key has only ", site.copies, " of its ", site.replicas, " copies",
                           in_site(sites, site), "; add more nodes"));
     }
+    if (sites.size() == 1 && sites.front().replicas == 1 && ring.members.size() > 1) {
+      lines.push_back(cat("each key has only one copy, so the loss of any of the ", ring.members.size(),
+                          " members loses keys; run `kvctl plan replicas ",
+                          std::min<size_t>(ring.members.size(), 3), "` and `kvctl plan commit`"));
+    }
     for (std::string& line : layout_warnings(sites, ring.members, "has")) lines.push_back(std::move(line));
   }
 

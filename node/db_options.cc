@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/option_names.h"
 #include "base/text.h"
+#include "node/closing_at_exit.h"
 #include "node/doors/http/browser_guard.h"
 #include "node/security_options.h"
 #include "util/address.h"
@@ -42,8 +44,8 @@ Status check_bootstrap_expect(const Options& options) {
   if (!options.bootstrap_expect) return {};
   const uint32_t expected = *options.bootstrap_expect;
   if (options.bootstrap || options.plan_only) {
-    return invalid_argument(cat("--bootstrap-expect can't be combined with ",
-                                options.bootstrap ? "--bootstrap or --dev" : "--plan-only"));
+    return invalid_argument(
+        cat("--bootstrap-expect can't be combined with ", options.bootstrap ? "--bootstrap" : "--plan-only"));
   }
   if (expected < 1 || expected > kMembersMax)
     return invalid_argument(cat("--bootstrap-expect must be 1 to ", kMembersMax, ", not ", expected));
@@ -54,9 +56,9 @@ Status check_bootstrap_expect(const Options& options) {
 
 Status check_overload_options(const Options::Overload& overload) {
   if (overload.queue_delay.count() < 0 || overload.queue_delay > std::chrono::seconds(1))
-    return invalid_argument("--queue-delay (Options::overload.queue_delay) must be between 0 and 1s");
+    return invalid_argument("--queue-delay must be between 0 and 1s");
   if (overload.slow_after.count() < 0 || overload.slow_after > std::chrono::hours(24))
-    return invalid_argument("--slow-after (Options::overload.slow_after) must be between 0 and 24h");
+    return invalid_argument("--slow-after must be between 0 and 24h");
   return {};
 }
 
@@ -65,8 +67,8 @@ Status check_label_option(std::string_view label, const std::optional<std::strin
   const Status status = check_name(label, *name);
   if (!name->empty()) return status;
   return status.with_message(
-      cat(status.message(), ". --", label, " (Options::", label,
-          ") is set but empty. If it comes from a variable or a zone label, check that this has a value. "
+      cat(status.message(), ". --", label,
+          " is set but empty. If it comes from a variable or a zone label, check that this has a value. "
           "Otherwise leave the setting out"));
 }
 
@@ -87,15 +89,13 @@ Status check_first_start(const std::string& directory, const Options& options) {
   if (Status status = check_security_of_first_start(options); !status.ok()) return status;
   if (options.bootstrap || (options.bootstrap_expect && options.join.empty())) return {};
   if (options.join.empty()) {
-    return invalid_argument(
-        cat(directory,
-            " holds no data yet. Use --bootstrap (Options::bootstrap) to create a cluster, --join HOST:PORT "
-            "(Options::join) to join one, or --dev for a single test node"));
+    return invalid_argument(cat(directory,
+                                " holds no data yet. Use --bootstrap to create a cluster, or --join with a "
+                                "member's peer address to join one"));
   }
   if (options.peer_address.empty())
     return invalid_argument(
-        "to join a cluster, this node needs an address that the members can reach: set --peer HOST:PORT "
-        "(Options::peer_address)");
+        "to join a cluster, this node needs an address that the members can reach: set --peer");
   for (const std::string& seed : options.join) {
     if (const Result<HostPort> address = host_port_from(seed); !address.ok())
       return invalid_argument(cat("--join: ", address.status().message()));
@@ -104,17 +104,14 @@ Status check_first_start(const std::string& directory, const Options& options) {
 }
 
 Status check_in_memory_options(const Options& options) {
-  const auto refuse = [](std::string_view why) {
-    return invalid_argument(cat("--in-memory (Options::in_memory) ", why));
-  };
-  if (!options.data_directory.empty())
-    return refuse("uses no directory: leave out --data (Options::data_directory)");
-  for (const auto& [flag, is_given] :
-       {std::pair{"--join (Options::join)", !options.join.empty()},
-        {"--peer (Options::peer_address)", !options.peer_address.empty()},
-        {"--advertise-peer (Options::advertised_peer_address)", !options.advertised_peer_address.empty()},
-        {"--bootstrap-expect (Options::bootstrap_expect)", options.bootstrap_expect.has_value()},
-        {"--plan-only (Options::plan_only)", options.plan_only}}) {
+  const auto refuse = [](std::string_view why) { return invalid_argument(cat("--in-memory ", why)); };
+  if (!options.data_directory.empty()) return refuse("uses no directory: leave out the data directory");
+  if (options.shared) return refuse("keeps the store in this process: leave out --shared");
+  for (const auto& [flag, is_given] : {std::pair{"--join", !options.join.empty()},
+                                       {"--peer", !options.peer_address.empty()},
+                                       {"--advertise-peer", !options.advertised_peer_address.empty()},
+                                       {"--bootstrap-expect", options.bootstrap_expect.has_value()},
+                                       {"--plan-only", options.plan_only}}) {
     if (is_given)
       return refuse(
           cat("can't join or be joined, because a member must not forget its votes: leave out ", flag));
@@ -124,9 +121,20 @@ Status check_in_memory_options(const Options& options) {
   return {};
 }
 
+template <class SomeOptions>
+auto paths_of(SomeOptions& options) {
+  return std::array{&options.data_directory, &options.audit_file, &options.cluster_secret_file,
+                    &options.tls_cert,       &options.tls_key,    &options.tls_ca};
+}
+
 }  // namespace
 
+void CallbackLog::write(LogLevel level, std::string_view room, std::string_view message) {
+  if (!is_exiting()) log_(static_cast<LogSeverity>(level), room, with_option_names(message, names_));
+}
+
 Options with_implied_options(Options options) {
+  for (std::string* path : paths_of(options)) *path = absolute_path(*path);
   if (!options.in_memory) return options;
   options.bootstrap = true;
   options.inline_writes = true;
@@ -138,20 +146,19 @@ Status check_db_options(const Options& options) {
   if (Status status = options.in_memory ? check_in_memory_options(options) : Status(); !status.ok())
     return status;
   if (options.data_directory.empty() && !options.in_memory)
-    return invalid_argument("a data directory is needed: set --data DIR (Options::data_directory)");
-  for (const std::string* path : {&options.data_directory, &options.audit_file, &options.cluster_secret_file,
-                                  &options.tls_cert, &options.tls_key, &options.tls_ca}) {
+    return invalid_argument("a data directory is needed");
+  for (const std::string* path : paths_of(options)) {
     if (Status status = check_local_path(*path); !status.ok()) return status;
   }
   if (options.memory_bytes < kMemoryBytesMin) {
-    return invalid_argument(cat("--memory (Options::memory_bytes) must be at least ",
-                                human_bytes(kMemoryBytesMin), ", not ", human_bytes(options.memory_bytes)));
+    return invalid_argument(cat("--memory must be at least ", human_bytes(kMemoryBytesMin), ", not ",
+                                human_bytes(options.memory_bytes)));
   }
   if (Status status = check_bootstrap_expect(options); !status.ok()) return status;
   if (Status status = check_overload_options(options.overload); !status.ok()) return status;
   if (options.http_idle_timeout < std::chrono::seconds(1) ||
       options.http_idle_timeout > std::chrono::hours(24))
-    return invalid_argument("--http-idle-timeout (Options::http_idle_timeout) must be between 1s and 24h");
+    return invalid_argument("--http-idle-timeout must be between 1s and 24h");
   if (Status status = check_security_options(options); !status.ok()) return status;
   return BrowserGuard::check_host_names(options.http_hosts);
 }
@@ -183,14 +190,19 @@ FoundingRules founding_rules_of(const Options& options) {
           .timeout = options.bootstrap_timeout};
 }
 
+Status check_node_name(const std::string& directory, const Identity& identity, const Options& options) {
+  if (options.name.empty() || options.name == identity.name) return {};
+  return invalid_argument(cat(directory, " belongs to node ", display_key(identity.name), ", not ",
+                              display_key(options.name), ": use that name, or another data directory"));
+}
+
 Result<Identity> identity_for_start(DataDirectory& directory, const Options& options, Random& random) {
   if (Status status = check_label_options(options); !status.ok()) return status;
   const bool renamed = !options.name.empty() && options.name != directory.identity().name;
   if (directory.has_identity() && directory.identity().cluster) {
-    if (!renamed) return directory.identity();
-    return invalid_argument(cat(directory.path().string(), " belongs to node ",
-                                display_key(directory.identity().name), ", not ", display_key(options.name),
-                                ": use that name, or another data directory"));
+    if (Status status = check_node_name(directory.path(), directory.identity(), options); !status.ok())
+      return status;
+    return directory.identity();
   }
   if (Status status = check_first_start(directory.path().string(), options); !status.ok()) return status;
   if (directory.has_identity() && !renamed && !options.bootstrap) return directory.identity();
@@ -216,7 +228,7 @@ Result<Address> advertised(std::string_view flag, const Address& listening, cons
   if (!address.ok()) return address.status();
   if (is_wildcard_host(address->host)) {
     return invalid_argument(cat(listening, " listens on every address of this machine: add --advertise-",
-                                flag, " HOST:PORT to say which one others should connect to"));
+                                flag, " to say which one others should connect to"));
   }
   return listening;
 }

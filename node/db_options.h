@@ -37,28 +37,31 @@ struct MemoryShares {
 
 class CallbackLog final : public Log {
  public:
-  explicit CallbackLog(const Options& options) : severity_(options.log_severity), log_(options.log) {}
+  explicit CallbackLog(const Options& options)
+      : severity_(options.log_severity), names_(options.option_names), log_(options.log) {}
 
   bool wants(LogLevel level) const override {
     return log_ && static_cast<uint8_t>(level) >= static_cast<uint8_t>(severity_);
   }
-  void write(LogLevel level, std::string_view room, std::string_view message) override {
-    log_(static_cast<LogSeverity>(level), room, message);
-  }
+  void write(LogLevel level, std::string_view room, std::string_view message) override;
 
  private:
   const LogSeverity severity_;
+  const OptionNames names_;
   const std::function<void(LogSeverity, std::string_view, std::string_view)> log_;
 };
 
 // The checks that need no data directory.
 Status check_db_options(const Options& options);
-// Fills in what `in_memory` implies.
+// Makes the paths absolute, and fills in what `in_memory` implies.
 Options with_implied_options(Options options);
 
 std::optional<PlacerKind> placer_kind(std::optional<Placer> placer);
 Founding founding_of(const Options& options);
 FoundingRules founding_rules_of(const Options& options);
+
+// Not OK if the options give a member's directory another name.
+Status check_node_name(const std::string& directory, const Identity& identity, const Options& options);
 
 // At the first start the identity is drawn; later it is what the directory says. One that never became a
 // member, under another name, is drawn anew.

@@ -1,6 +1,5 @@
 #include "node/host_security.h"
 
-#include <system_error>
 #include <utility>
 
 #include "base/environment/listeners.h"
@@ -17,13 +16,6 @@ namespace {
 constexpr size_t kCertificateEventsMax = 64;
 constexpr Duration kWriteLocalFileAgainAfter = std::chrono::seconds(5);
 
-// The program may change its working directory later. Symbolic links are kept, because they may be swapped.
-std::filesystem::path absolute_path(const std::filesystem::path& path) {
-  std::error_code error;
-  const std::filesystem::path absolute = std::filesystem::absolute(path, error);
-  return error || path.empty() ? path : absolute;
-}
-
 std::string host_of(const Address& address) {
   const Result<HostPort> parts = host_port_from(address);
   return parts.ok() ? parts->host : std::string();
@@ -32,9 +24,9 @@ std::string host_of(const Address& address) {
 AuditFile::Settings audit_settings_of(const Options& options) {
   AuditFile::Settings settings{.on_line = options.audit};
   if (!options.audit_file.empty()) {
-    settings.path = absolute_path(options.audit_file);
+    settings.path = options.audit_file;
   } else if (!options.audit && !options.data_directory.empty()) {
-    settings.path = absolute_path(options.data_directory) / "audit.log";
+    settings.path = std::filesystem::path(options.data_directory) / "audit.log";
   }
   return settings;
 }
@@ -67,7 +59,7 @@ std::vector<std::string> http_hosts_of(const Options& options) {
 HostSecurity::HostSecurity(const Options& options, AsioRuntime& runtime, Log& log)
     : runtime_(runtime),
       log_(log),
-      directory_(absolute_path(options.data_directory)),
+      directory_(options.data_directory),
       audit_file_(audit_settings_of(options), log) {}
 
 Status HostSecurity::open(const Options& options, const Identity& identity) {
@@ -96,19 +88,17 @@ Result<std::unique_ptr<TlsKeyring>> HostSecurity::open_keyring(const Options& op
                    }};
   if (!uses_own_pki(options)) {
     certificate_lifetime_s_ = static_cast<uint64_t>(options.tls_lifetime / std::chrono::seconds(1));
-    const std::string& secret = options.cluster_secret_file;
     return open_own_ca_keyring(std::move(host),
-                               {http_hosts_of(options), options.tls_lifetime,
-                                secret.empty() ? std::filesystem::path() : absolute_path(secret)});
+                               {http_hosts_of(options), options.tls_lifetime, options.cluster_secret_file});
   }
   if (!options.tls_san.empty())
     log_.warning("tls", "--tls-san does not change the certificate of --tls-cert");
   const bool is_advertised = !options.advertised_client_address.empty();
   return open_pki_keyring(
       std::move(host),
-      {.certificate_file = absolute_path(options.tls_cert),
-       .key_file = absolute_path(options.tls_key),
-       .ca_file = absolute_path(options.tls_ca),
+      {.certificate_file = options.tls_cert,
+       .key_file = options.tls_key,
+       .ca_file = options.tls_ca,
        .domain = certificate_host(options.tls_domain),
        .client_host = host_of(is_advertised ? options.advertised_client_address : options.client_address)});
 }
@@ -126,8 +116,9 @@ void HostSecurity::add_to(Node::Settings& settings, const Options& options) {
   }
 }
 
-void HostSecurity::on_listening() {
+void HostSecurity::on_listening(PortAddresses shared_ports) {
   if (directory_.empty()) return;
+  shared_ports_ = std::move(shared_ports);
   if (Status status = write_local_file(); !status.ok())
     log_.warning("node",
                  cat(status.message(), "; `kvctl --data` may not find this node until that succeeds"));
@@ -137,7 +128,8 @@ void HostSecurity::on_listening() {
 Status HostSecurity::write_local_file() {
   const TlsKeyring::Files files = keyring_ == nullptr ? TlsKeyring::Files() : keyring_->files();
   const Address address = reached_from_this_machine(runtime_.bound_address(kClientListener.id));
-  Status status = write_local_node(directory_, {address, files.certificate, files.key});
+  Status status =
+      local_file_.emplace().write(directory_, {address, files.certificate, files.key}, shared_ports_);
   write_local_file_at_.reset();
   if (!status.ok()) write_local_file_at_ = runtime_.now() + kWriteLocalFileAgainAfter;
   return status;
@@ -162,6 +154,11 @@ void HostSecurity::on_tick(Time now, Node& node) {
   if (keyring_ != nullptr) keyring_->on_tick(now);
   if (certificate_events_.empty() || !node.serving()) return;
   for (AuditEvent& event : std::exchange(certificate_events_, {})) node.audit(std::move(event));
+}
+
+void HostSecurity::close() {
+  audit_file_.close();
+  local_file_.reset();
 }
 
 Status HostSecurity::reload() {

@@ -19,6 +19,7 @@
 #include "ringkv/status.h"
 #include "runtime/asio_runtime.h"
 #include "runtime/audit_file.h"
+#include "runtime/local_node.h"
 #include "runtime/tls/tls_keyring.h"
 #include "storage/engine/data_directory.h"
 
@@ -34,8 +35,8 @@ class HostSecurity {
   // Fills in the settings about keys and the audit log. Call this after open().
   void add_to(Node::Settings& settings, const Options& options);
 
-  // Call this when the runtime has bound its ports.
-  void on_listening();
+  // Call this when the runtime has bound its ports. A shared store tells their addresses to its processes.
+  void on_listening(PortAddresses shared_ports);
   // Call this when the node first begins to serve.
   void on_started(const Node& node);
   void on_tick(Time now, Node& node);
@@ -43,8 +44,8 @@ class HostSecurity {
   // See Db::reload_tls.
   Status reload();
   void add_to(Metrics& metrics) const;
-  // Writes the rest of the audit log.
-  void close() { audit_file_.close(); }
+  // Writes the rest of the audit log, and stops counting as a running node.
+  void close();
 
  private:
   Result<std::unique_ptr<TlsKeyring>> open_keyring(const Options& options, const std::string& node_name);
@@ -54,6 +55,8 @@ class HostSecurity {
   Log& log_;
   const std::filesystem::path directory_;  // empty for a store in memory
   AuditFile audit_file_;
+  std::optional<LocalNodeFile> local_file_;
+  PortAddresses shared_ports_;
   std::unique_ptr<TlsKeyring> keyring_;  // nullptr: the node has no key
   uint64_t certificate_lifetime_s_ = 0;  // zero: the node doesn't issue its own certificate
   // The keyring's events wait until the node serves, because only the ring says whether they are logged.

@@ -192,8 +192,8 @@ Status Node::enter_cluster(OpenedStore& opened) {
   const Life::DiskSpace space{opened.engine->disk_free_bytes(), opened.engine->disk_size_bytes()};
   if (settings_.peer_address.empty() && opened.ring.members.size() > 1) {
     return invalid_argument(cat(identity_.name, " has ", opened.ring.members.size() - 1,
-                                " other members in its cluster and needs a peer address: set --peer "
-                                "HOST:PORT (Options::peer_address)"));
+                                " other members in its cluster and needs a peer address: set --peer"))
+        .with_reason(StatusReason::kNeedsPeerAddress);
   }
   ClusterMember::Settings member{.self = {.protocol = kProtocolVersion,
                                           .format = kFormatVersion,
@@ -655,7 +655,8 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
   if (life_ != nullptr) life_->end_cuts(why_not_serving());
   if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
-  if (serving() && ring()->members.size() > 1 && !planted(Plant::kStopWithoutHandover))
+  if (serving() && (ring()->members.size() > 1 || ports_.has_local_clients()) &&
+      !planted(Plant::kStopWithoutHandover))
     stopping_->begin_handover(*member_, why_not_serving());
 }
 

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "base/plants.h"
 #include "base/text.h"
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"
@@ -25,7 +26,10 @@ void NodeStop::begin_handover(ClusterMember& member, const std::string& why) {
 
 bool NodeStop::awaits_handover(const NodeState& node, Time now) const {
   if (!handover_began_at_ || !node.is_serving || now >= until_) return false;
-  return now - *handover_began_at_ < (node.member->has_handed_over() ? kHandoverMin : kHandoverMax);
+  // The processes that share the store hang up once they have all their answers.
+  const bool awaits_clients = ports_.has_local_clients() && !planted(Plant::kStopBeforeClientsHangUp);
+  const bool is_done = node.member->has_handed_over() && !awaits_clients;
+  return now - *handover_began_at_ < (is_done ? kHandoverMin : kHandoverMax);
 }
 
 void NodeStop::advance(const NodeState& node, Time now) {

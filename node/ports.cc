@@ -25,7 +25,9 @@ Ports::Ports(const Environment& environment, Parts parts)
                               .gatekeeper = parts.gatekeeper};
   auto http = std::make_unique<HttpDoor>(node, parts.http_hosts, parts.resp.ring, parts.http_idle_timeout);
   http_routes_ = &http->routes();
-  add(kClientListener, std::make_unique<ClientDoor>(node, std::move(parts.welcome)));
+  auto client = std::make_unique<ClientDoor>(node, std::move(parts.welcome));
+  client_door_ = client.get();
+  add(kClientListener, std::move(client));
   add(kHttpListener, std::move(http));
   add(kRespListener, std::make_unique<RespDoor>(node, std::move(parts.resp)));
   router_.add(kPeerListener.id, peer_door_);
@@ -36,6 +38,8 @@ void Ports::add(const Listener& listener, std::unique_ptr<RequestDoor> door) {
   router_.add(listener.id, *door);
   request_doors_.push_back(std::move(door));
 }
+
+bool Ports::has_local_clients() const { return client_door_->has_local_clients(); }
 
 void Ports::on_tick(Time now, const Status& ended) {
   const bool is_due = ticker_.take_due(now).has_value();

@@ -27,6 +27,7 @@
 
 namespace ringkv {
 
+class ClientDoor;
 class HttpRoutes;
 
 class Ports {
@@ -54,6 +55,7 @@ class Ports {
   PeerLinks& links() { return links_; }
   const PeerLinks& links() const { return links_; }
   PeerFaults& faults() { return faults_; }
+  bool has_local_clients() const;  // See ClientDoor.
 
   // Ticks all ports, but not the links. `ended` is an error once the node will never serve again.
   void on_tick(Time now, const Status& ended);
@@ -73,7 +75,8 @@ class Ports {
 
   Doors doors_;
   std::vector<std::unique_ptr<RequestDoor>> request_doors_;
-  HttpRoutes* http_routes_ = nullptr;  // owned by one of request_doors_
+  const ClientDoor* client_door_ = nullptr;  // owned by one of request_doors_
+  HttpRoutes* http_routes_ = nullptr;        // owned by one of request_doors_
   PeerFaults faults_;
   PeerDoor peer_door_;
   PeerLinks links_;

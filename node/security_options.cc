@@ -62,12 +62,11 @@ bool asks_for_tls(const Options& options) {
 Status check_security_options(const Options& options) {
   if (options.tls_lifetime < kTlsLifetimeMin || options.tls_lifetime > kTlsLifetimeMax) {
     return invalid_argument(
-        cat("--tls-lifetime (Options::tls_lifetime) must be at least 1 minute and at most ",
-            kTlsLifetimeMax.count(), " days"));
+        cat("--tls-lifetime must be at least 1 minute and at most ", kTlsLifetimeMax.count(), " days"));
   }
   if (Status status = check_tls_sans(options); !status.ok()) return status;
   if (!options.cluster_secret_file.empty() && (uses_own_pki(options) || !options.join_token.empty())) {
-    return invalid_argument(cat("--cluster-secret-file (Options::cluster_secret_file) replaces ",
+    return invalid_argument(cat("--cluster-secret-file replaces ",
                                 uses_own_pki(options) ? "your own PKI" : "the join token",
                                 ": give only one of them"));
   }
@@ -82,8 +81,7 @@ Status check_security_of_first_start(const Options& options) {
                  "--bootstrap creates a cluster and a join token joins one: give only one of them")
           .with_reason(StatusReason::kJoinToken);
     if (options.join.empty())
-      return invalid_argument(
-                 "a join token needs --join HOST:PORT (Options::join), the peer address of a member")
+      return invalid_argument("a join token needs --join, with the peer address of a member")
           .with_reason(StatusReason::kJoinToken);
     return join_token_from(options.join_token).status();
   }
@@ -95,11 +93,9 @@ Status check_security_of_first_start(const Options& options) {
   }
   if (options.require_tls && !(options.bootstrap && asks_for_tls(options))) {
     return invalid_argument(
-        "this node must use TLS (Options::require_tls, which kvnode sets for an address that is not "
-        "loopback): "
-        "give it --cluster-secret-file, found a cluster with --tls --bootstrap, or join one with "
-        "--join-token-file. On a trusted network, "
-        "--insecure-network allows plain connections");
+        "this node must use TLS: give it --cluster-secret-file, found a cluster with --tls and --bootstrap, "
+        "or join one with --join-token-file. On a trusted network, --insecure-network allows plain "
+        "connections");
   }
   return {};
 }

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "runtime/asio_socket.h"
 #include "runtime/asio_transport.h"
+#include "runtime/local_socket.h"
 #include "util/address.h"
 
 namespace ringkv {
@@ -105,6 +106,18 @@ Result<Address> AsioDoor::open(const Address& text) {
   return HostPort{address->host, real.port()}.to_text();
 }
 
+Status AsioDoor::open_local(FileDescriptor socket) {
+  error_code error;
+  acceptor_.assign(Tcp::v4(), socket.number(), error);
+  if (!error) close_on_fork_.emplace(socket.release());
+  if (!error) acceptor_.non_blocking(true, error);
+  if (error) return unavailable(cat("can't listen on the directory's socket: ", error.message()));
+  is_local_ = true;
+  spare_descriptor_ = open_spare();
+  wait();
+  return {};
+}
+
 void AsioDoor::close() {
   // This frees the port at once, even if a child of fork() has not closed its copy of the socket yet.
   if (acceptor_.is_open()) ::shutdown(acceptor_.native_handle(), SHUT_RDWR);
@@ -156,7 +169,7 @@ AsioDoor::Accepted AsioDoor::accept_one() {
   error_code error;
   Tcp::endpoint from;
   Tcp::socket socket(context_.io);
-  acceptor_.accept(socket, from, error);
+  is_local_ ? acceptor_.accept(socket, error) : acceptor_.accept(socket, from, error);
   if (error == errors::no_descriptors || error == error_code(ENFILE, boost::system::system_category()))
     return Accepted::kNoDescriptors;
   if (error == errors::connection_aborted || error == errors::interrupted) return Accepted::kOne;
@@ -170,7 +183,8 @@ AsioDoor::Accepted AsioDoor::accept_one() {
 
   set_socket_options(socket.native_handle(), listener_.stalls);
   if (!is_extra) ++connections_;
-  on_accepted_(*this, std::move(socket), {.address = address_text(from), .is_extra = is_extra});
+  Address address = is_local_ ? process_at(socket.native_handle()) : address_text(from);
+  on_accepted_(*this, std::move(socket), {.address = std::move(address), .is_extra = is_extra});
   return Accepted::kOne;
 }
 

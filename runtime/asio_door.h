@@ -14,6 +14,7 @@
 #include "base/time.h"
 #include "ringkv/status.h"
 #include "runtime/asio_context.h"
+#include "util/file_io.h"
 
 namespace ringkv {
 
@@ -35,6 +36,8 @@ class AsioDoor {
 
   // The address with its real port.
   Result<Address> open(const Address& address);
+  // Takes over a Unix socket that listens. Asio only waits for it and accepts, so its family doesn't matter.
+  Status open_local(FileDescriptor socket);
   void close();
 
   void on_connection_gone() { --connections_; }
@@ -42,7 +45,8 @@ class AsioDoor {
   void on_tick(Time now);
 
   const Listener& listener() const { return listener_; }
-  const Address& bound_address() const { return bound_address_; }
+  const Address& bound_address() const { return bound_address_; }  // empty for a Unix socket
+  bool is_local() const { return is_local_; }
   uint64_t refused() const { return refused_; }  // connections that were turned away
 
  private:
@@ -64,6 +68,7 @@ class AsioDoor {
   Tcp::acceptor acceptor_;
   Address bound_address_;
   std::optional<CloseOnFork> close_on_fork_;  // while the acceptor is open
+  bool is_local_ = false;
   bool waiting_ = false;
   int spare_descriptor_ = -1;  // given up to accept and close when there is no other
   size_t turned_away_ = 0;     // since the last complaint

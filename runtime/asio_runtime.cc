@@ -54,7 +54,11 @@ struct AsioRuntime::Impl {
 
   Impl(std::string thread_name, unsigned workers) : name(std::move(thread_name)), read_workers(workers) {
     // This makes Asio open its descriptors now. A lack of them must not throw on the loop's thread.
-    const boost::asio::steady_timer timer(asio.io);
+    try {
+      const boost::asio::steady_timer timer(asio.io);
+    } catch (const boost::system::system_error& error) {
+      throw std::system_error(error.code().value(), std::system_category(), "creating the event loop");
+    }
   }
 
   WorkLane& lane(Lane which) { return lanes[static_cast<size_t>(which)]; }
@@ -353,6 +357,12 @@ Result<Address> AsioRuntime::listen(const Address& address, const Listener& list
   if (Status status = impl_->ensure_connector(); !status.ok()) return status;
   return impl_->transport.listen(address, listener, std::move(warn));
 }
+Status AsioRuntime::listen_locally(const std::string& path, const Listener& listener,
+                                   std::function<void(const std::string&)> warn) {
+  if (Status status = impl_->ensure_connector(); !status.ok()) return status;
+  return impl_->transport.listen_locally(path, listener, std::move(warn));
+}
+void AsioRuntime::set_local_socket(std::string path) { impl_->transport.set_local_socket(std::move(path)); }
 void AsioRuntime::stop_listening() { impl_->transport.stop_listening(); }
 uint64_t AsioRuntime::connections_refused(ListenerId listener) const {
   return impl_->transport.connections_refused(listener);

@@ -26,7 +26,8 @@
 
 namespace ringkv {
 
-// Its threads block all signals: a program's handlers run on its own threads.
+// Its threads block all signals: a program's handlers run on its own threads. The constructor and start()
+// throw std::system_error if the process can't get a descriptor or a thread.
 class AsioRuntime final : public Clock, public Executor {
  public:
   // Up to `read_workers` threads for Lane::kRead; 0 for a runtime without a disk, which has no lanes.
@@ -84,6 +85,11 @@ class AsioRuntime final : public Clock, public Executor {
   // loopback address, and at most once a minute that connections are turned away.
   Result<Address> listen(const Address& address, const Listener& listener,
                          std::function<void(const std::string&)> warn = {});
+  // Like listen(), on a new Unix socket (runtime/local_socket.h). Its connections count as the listener's.
+  Status listen_locally(const std::string& path, const Listener& listener,
+                        std::function<void(const std::string&)> warn = {});
+  // Before start. Makes this path an address that can be dialed. Any other address must be HOST:PORT.
+  void set_local_socket(std::string path);
   void stop_listening();  // all doors; connections stay
   // On the loop. How many connections the port has turned away.
   uint64_t connections_refused(ListenerId listener) const;

@@ -24,6 +24,7 @@
 #include "runtime/asio_socket.h"
 #include "runtime/handshake_queue.h"
 #include "runtime/host_names.h"
+#include "runtime/local_socket.h"
 #include "runtime/look_up_threads.h"
 #include "runtime/watched_socket.h"
 #include "util/address.h"
@@ -203,6 +204,7 @@ struct AsioTransport::Impl {
 
   void resolve(ConnectionId id, const Address& to) {
     if (find_usable(id) == nullptr) return;
+    if (!local_socket.empty() && to == local_socket) return dial_locally(id);
     const Result<HostPort> address = host_port_from(to);
     if (!address.ok()) return fail(id, address.status());
 
@@ -222,6 +224,14 @@ struct AsioTransport::Impl {
     });
   }
 
+  void dial_locally(ConnectionId id) {
+    Result<FileDescriptor> socket = connect_to_local_socket(local_socket);
+    if (!socket.ok()) return fail(id, socket.status());
+    Connection& connection = *find(id);
+    connection.socket.emplace(poller, id, socket->release());
+    begin_handshake(connection, open_local_stream, {});
+  }
+
   void dial(ConnectionId id, Endpoints endpoints) {
     Connection* connection = find_usable(id);
     if (connection == nullptr) return;
@@ -239,8 +249,18 @@ struct AsioTransport::Impl {
     if (!socket.ok()) return fail(id, socket.status());
     connection->dial.reset();
     adopt(*connection, *std::move(socket));
-    begin_handshake(*connection,
+    begin_handshake(*connection, open_stream,
                     {.expected = connection->remote.identity, .dialed = connection->remote.address});
+  }
+
+  std::unique_ptr<AsioDoor> make_door(const Listener& listener, AsioDoor::Warn warn) {
+    const ListenerId counted_as = listener.counts_with == ListenerId() ? listener.id : listener.counts_with;
+    return std::make_unique<AsioDoor>(
+        context, listener, accepted_counts[counted_as],
+        [this](AsioDoor& door, tcp::socket socket, Remote from) {
+          accepted(door, std::move(socket), std::move(from));
+        },
+        std::move(warn));
   }
 
   void add_extra_connection(AsioDoor& door, ConnectionId id) {
@@ -265,7 +285,8 @@ struct AsioTransport::Impl {
     connection.state = State::kAccepting;
     connection.door = &door;
     connection.remote = std::move(from);
-    begin_handshake(connection, {.listener = door.listener().id});
+    begin_handshake(connection, door.is_local() ? open_local_stream : open_stream,
+                    {.listener = door.listener().id});
   }
 
   // ---- the handshake
@@ -277,9 +298,9 @@ struct AsioTransport::Impl {
                                                                                              : nullptr;
   }
 
-  void begin_handshake(Connection& connection, const StreamOrigin& origin) {
+  void begin_handshake(Connection& connection, const StreamOpener& open, const StreamOrigin& origin) {
     const ConnectionId id = connection.id;
-    connection.stream = open_stream(connection.socket->descriptor(), origin);
+    connection.stream = open(connection.socket->descriptor(), origin);
     continue_handshake(id);
     if (find_in_handshake(id) != nullptr) handshaking.push_back(id);
   }
@@ -577,6 +598,7 @@ struct AsioTransport::Impl {
       [this](const std::string& host, const HostNames::Found& found) { look_ups.start(host, found); }};
   TransportHandler* handler = nullptr;
   StreamOpener open_stream = open_plain_stream;
+  std::string local_socket;  // the only Unix socket that may be dialed
   Stalls stalls_of_dialed = Stalls::kEndConnection;
   std::unordered_map<ListenerId, size_t> accepted_counts;  // of open connections
   std::unordered_map<const AsioDoor*, std::set<ConnectionId>> extra_connections;
@@ -611,17 +633,23 @@ void AsioTransport::set_stalls_of_dialed(Stalls stalls) { impl_->stalls_of_diale
 
 Result<Address> AsioTransport::listen(const Address& address, const Listener& listener,
                                       std::function<void(const std::string&)> warn) {
-  const ListenerId counted_as = listener.counts_with == ListenerId() ? listener.id : listener.counts_with;
-  auto opened = std::make_unique<AsioDoor>(
-      impl_->context, listener, impl_->accepted_counts[counted_as],
-      [this](AsioDoor& from_door, tcp::socket socket, Remote from) {
-        impl_->accepted(from_door, std::move(socket), std::move(from));
-      },
-      std::move(warn));
+  std::unique_ptr<AsioDoor> opened = impl_->make_door(listener, std::move(warn));
   Result<Address> real = opened->open(address);
   if (real.ok()) impl_->doors.push_back(std::move(opened));
   return real;
 }
+
+Status AsioTransport::listen_locally(const std::string& path, const Listener& listener,
+                                     std::function<void(const std::string&)> warn) {
+  Result<FileDescriptor> socket = listen_on_local_socket(path);
+  if (!socket.ok()) return socket.status();
+  std::unique_ptr<AsioDoor> opened = impl_->make_door(listener, std::move(warn));
+  Status status = opened->open_local(*std::move(socket));
+  if (status.ok()) impl_->doors.push_back(std::move(opened));
+  return status;
+}
+
+void AsioTransport::set_local_socket(std::string path) { impl_->local_socket = std::move(path); }
 
 void AsioTransport::stop_listening() {
   for (const auto& door : impl_->doors) door->close();
@@ -635,7 +663,7 @@ uint64_t AsioTransport::connections_refused(ListenerId listener) const {
 
 Address AsioTransport::bound_address(ListenerId listener) const {
   for (const auto& door : impl_->doors) {
-    if (door->listener().id == listener) return door->bound_address();
+    if (door->listener().id == listener && !door->is_local()) return door->bound_address();
   }
   return {};
 }

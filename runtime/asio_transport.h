@@ -35,6 +35,9 @@ class AsioTransport final : public Transport {
   void set_stalls_of_dialed(Stalls stalls);
   Result<Address> listen(const Address& address, const Listener& listener,
                          std::function<void(const std::string&)> warn);
+  Status listen_locally(const std::string& path, const Listener& listener,
+                        std::function<void(const std::string&)> warn);
+  void set_local_socket(std::string path);
   void stop_listening();
   uint64_t connections_refused(ListenerId listener) const;
   Address bound_address(ListenerId listener) const;

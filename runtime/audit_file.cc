@@ -30,7 +30,11 @@ AuditFile::~AuditFile() { close(); }
 void AuditFile::append(std::string line) {
   const std::lock_guard lock(mutex_);
   if (is_closed_) return;
-  if (!thread_.joinable()) thread_ = start_thread("ringkv-audit", [this] { run(); });
+  try {
+    if (!thread_.joinable()) thread_ = start_thread("ringkv-audit", [this] { run(); });
+  } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
+    // The line waits in the queue, for the next line's try or for close().
+  }
   if (queued_bytes_ + line.size() > settings_.queued_bytes_max) {
     ++overflowed_lines_;
     return;
@@ -53,6 +57,7 @@ void AuditFile::close() {
   }
   wake_.notify_one();
   if (thread_.joinable()) thread_.join();
+  if (!queue_.empty()) run();
 }
 
 void AuditFile::run() {

@@ -1,24 +1,29 @@
-// LOCAL has one "NAME VALUE" a line. A value may be empty, and has \xHH for bytes that are not printable.
-// Readers skip names that they don't know.
+// LOCAL has the text of runtime/named_lines.h. Readers skip names that they don't know.
 //
 //   client 127.0.0.1:7401
 //   certificate tls/node.crt
 //   key tls/node.key
+//   port-http 127.0.0.1:7403      for each port of a shared store
 #include "runtime/local_node.h"
 
-#include <map>
-#include <sstream>
-
 #include "base/text.h"
+#include "runtime/byte_lock.h"
+#include "runtime/named_lines.h"
 #include "runtime/private_files.h"
 #include "util/address.h"
 
 namespace ringkv {
 
-Status write_local_node(const std::filesystem::path& directory, const LocalNode& node) {
-  return write_private_file(directory / "LOCAL",
-                            cat("client ", escaped(node.address), "\ncertificate ",
-                                escaped(node.certificate_file), "\nkey ", escaped(node.key_file), "\n"));
+Status LocalNodeFile::write(const std::filesystem::path& directory, const LocalNode& node,
+                            const PortAddresses& ports) {
+  std::string text = cat("client ", escaped(node.address), "\ncertificate ", escaped(node.certificate_file),
+                         "\nkey ", escaped(node.key_file), "\n");
+  for (const auto& [port, address] : ports) text += encode_named_lines({{"port-" + port, address}});
+  const std::filesystem::path path = directory / "LOCAL";
+  if (Status status = write_private_file(path, text); !status.ok()) return status;
+  if (!locked_.emplace(path, O_RDONLY)) return file_error("open", path);
+  set_byte_lock(locked_->number(), 0, F_RDLCK);
+  return {};
 }
 
 Result<LocalNode> read_local_node(const std::filesystem::path& directory) {
@@ -30,16 +35,14 @@ Result<LocalNode> read_local_node(const std::filesystem::path& directory) {
   const Result<std::string> text = read_small_file(path);
   if (!text.ok()) return text.status();
 
-  std::map<std::string, std::string> fields;
-  std::istringstream lines(*text);
-  for (std::string line; std::getline(lines, line);) {
-    const size_t blank = line.find(' ');
-    if (blank != std::string::npos) fields[line.substr(0, blank)] = unescaped(line.substr(blank + 1));
-  }
+  std::map<std::string, std::string> fields = decode_named_lines(*text);
   const bool is_complete = fields.contains("client") && fields.contains("certificate") &&
                            fields.contains("key") && fields["certificate"].empty() == fields["key"].empty();
-  if (is_complete && fields["client"].empty())
-    return invalid_argument(cat("the node of ", directory.string(), " has no client port"));
+  if (is_complete && fields["client"].empty()) {
+    return invalid_argument(
+        cat("the node of ", directory.string(), " has no client port, and no process shares the store now. ",
+            "Open it with the option `shared`, or stop the program and use `kvctl --open DIR`"));
+  }
   if (!is_complete || !host_port_from(fields["client"]).ok())
     return invalid_argument(cat(path.string(), " is damaged; the node writes it again when it restarts"));
 
@@ -47,6 +50,20 @@ Result<LocalNode> read_local_node(const std::filesystem::path& directory) {
     return file.empty() ? file : (directory / file).string();
   };
   return LocalNode{fields["client"], located(fields["certificate"]), located(fields["key"])};
+}
+
+Address read_port_address(const std::filesystem::path& directory, const std::string& port) {
+  const Result<std::string> text = read_small_file(directory / "LOCAL");
+  return text.ok() ? decode_named_lines(*text)["port-" + port] : Address();
+}
+
+// A node before release 0.6.0 doesn't lock LOCAL, but RocksDB locks a file of its own.
+bool is_node_running_in(const std::filesystem::path& directory) {
+  const auto is_locked = [&directory](const char* name) {
+    const FileDescriptor file = FileDescriptor::open(directory / name, O_RDONLY);
+    return file && is_byte_locked(file.number(), 0);
+  };
+  return is_locked("LOCAL") || is_locked("db/LOCK");
 }
 
 }  // namespace ringkv

@@ -99,8 +99,8 @@ Result<std::unique_ptr<LogFile>> LogFile::open(const LogTarget& target) {
   if (Status status = check_local_path(target.file); !status.ok()) return status;
   std::unique_ptr<LogFile> log(new LogFile(std::make_unique<Impl>(target)));
   if (target.file.empty()) return log;
-  Result<std::unique_ptr<LogWriter>> file =
-      LogWriter::open(target.file, [node = target.node](LogSeverity severity, std::string_view text) {
+  Result<std::unique_ptr<LogWriter>> file = LogWriter::open(
+      absolute_path(target.file), [node = target.node](LogSeverity severity, std::string_view text) {
         return formatted_log_line(node, level_of(severity), text);
       });
   if (!file.ok()) return file.status();

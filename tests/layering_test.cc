@@ -66,7 +66,7 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"node/monitoring", {"node/doors/http", "node/membership"}},
     {"node/security", {"node/doors", "node/membership"}},
     {"node",
-     {"node/admission", "node/doors/resp", "node/monitoring", "node/security", "runtime", "storage/rocksdb"}},
+     {"node/admission", "node/doors/resp", "node/monitoring", "node/security", "client", "storage/rocksdb"}},
     {"tools/simulation/world", {"base"}},
     {"tools/simulation/history", {"tools/simulation/world", "node", "client"}},
     {"tools/simulation/checkers", {"tools/simulation/history"}},

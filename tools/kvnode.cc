@@ -16,6 +16,7 @@
 #include "tools/kvnode/descriptors.h"
 #include "tools/kvnode/flags.h"
 #include "tools/kvnode/join_token.h"
+#include "tools/kvnode/offline.h"
 #include "tools/kvnode/service_notice.h"
 #include "tools/kvnode/setting_warnings.h"
 #include "tools/kvnode/settings.h"
@@ -127,10 +128,11 @@ int serve(Settings settings, const GivenJoinToken& join_token) {
     left.set_value(status);
     signals.end();
   };
-  settings.options.wait_for_disk_space = true;
+  settings.options.wait_for_disk_space = !settings.offline;
+  settings.options.option_names = OptionNames::kFlags;
   Result<std::unique_ptr<Db>> db = open_node(settings, log);
   if (!db.ok()) {
-    const int exit_code = fail(with_token_place(db.status(), join_token));
+    const int exit_code = fail(with_offline_advice(with_token_place(db.status(), join_token), settings));
     return db.status().code() == StatusCode::kCorruption ? settings.corruption_exit_code : exit_code;
   }
   signals.serve();
@@ -163,6 +165,10 @@ int run(int argc, char** argv) {
   if (flags.print_config) {
     std::cout << to_toml(*settings);
     return 0;
+  }
+  if (flags.offline) {
+    Result<Settings> offline = go_offline(*settings);
+    return offline.ok() ? serve(*std::move(offline), {}) : fail(offline.status());
   }
   const Result<GivenJoinToken> join_token = read_join_token(*settings);
   if (!join_token.ok()) return fail(join_token.status());

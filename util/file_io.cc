@@ -1,6 +1,7 @@
 #include "util/file_io.h"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -40,6 +41,13 @@ bool is_directory_sync_impossible(int error) {
 
 bool sync_directory_of(const std::string& path) {
   return sync_directory(directory_of(path)) || is_directory_sync_impossible(errno);
+}
+
+bool has_name(int descriptor, const std::string& path) {
+  struct stat open {};
+  struct stat named {};
+  return ::fstat(descriptor, &open) == 0 && ::stat(path.c_str(), &named) == 0 &&
+         open.st_dev == named.st_dev && open.st_ino == named.st_ino;
 }
 
 std::string directory_of(const std::string& path) {

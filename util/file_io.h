@@ -23,6 +23,7 @@ class FileDescriptor {
 
   explicit operator bool() const { return number_ >= 0; }
   int number() const { return number_; }
+  int release() { return std::exchange(number_, -1); }
 
  private:
   int number_;
@@ -39,6 +40,9 @@ bool is_directory_sync_impossible(int error);
 
 // Syncs the directory that holds `path`. Where that is impossible, it returns true.
 [[nodiscard]] bool sync_directory_of(const std::string& path);
+
+// Whether `path` still leads to this open file.
+bool has_name(int descriptor, const std::string& path);
 
 // The directory that holds `path`, or ".".
 std::string directory_of(const std::string& path);

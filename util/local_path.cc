@@ -1,7 +1,9 @@
 #include "util/local_path.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <string>
+#include <system_error>
 
 namespace ringkv {
 
@@ -18,6 +20,12 @@ Status check_local_path(std::string_view path) {
       "a local path is needed, not a URL (" + scheme +
       "://...). Mount the storage, or copy the files with another tool. For a local folder named '" + scheme +
       ":', begin the path with ./");
+}
+
+std::string absolute_path(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path absolute = std::filesystem::absolute(path, error);
+  return error ? path : absolute.string();
 }
 
 }  // namespace ringkv

@@ -15,6 +15,7 @@ namespace {
 struct ForkRegistry {
   std::atomic<uint64_t> generation = 0;  // how many forks lie between this process and the first one
   std::mutex mutex;                      // guards the fields below, and is held during fork()
+  uint64_t forks = 0;                    // that have begun
   std::vector<bool> closed_in_child;     // indexed by descriptor
   std::vector<ForkSafeMutex*> mutexes;
 };
@@ -24,6 +25,7 @@ ForkRegistry& fork_registry();
 void lock_for_fork() {
   ForkRegistry& registry = fork_registry();
   registry.mutex.lock();
+  ++registry.forks;
   for (ForkSafeMutex* mutex : registry.mutexes) mutex->lock();
 }
 
@@ -53,6 +55,12 @@ ForkRegistry& fork_registry() {
   return *registry;
 }
 
+uint64_t forks_so_far() {
+  ForkRegistry& registry = fork_registry();
+  const std::lock_guard lock(registry.mutex);
+  return registry.forks;
+}
+
 }  // namespace
 
 ProcessMark::ProcessMark() : generation_(fork_registry().generation) {}
@@ -72,6 +80,18 @@ CloseOnFork::~CloseOnFork() {
   ForkRegistry& registry = fork_registry();
   const std::lock_guard lock(registry.mutex);
   registry.closed_in_child[static_cast<size_t>(descriptor_)] = false;
+}
+
+// The registry's mutex is not held during open(), because a disk that hangs would then stop fork().
+UninheritedFile::UninheritedFile(const std::string& path, int flags) {
+  while (true) {
+    const uint64_t forks = forks_so_far();
+    file_ = FileDescriptor::open(path, flags);
+    if (!file_) return;
+    close_on_fork_.emplace(file_.number());
+    if (forks_so_far() == forks) return;
+    close_on_fork_.reset();
+  }
 }
 
 ForkSafeMutex::ForkSafeMutex() {

@@ -6,6 +6,10 @@
 
 #include <cstdint>
 #include <mutex>
+#include <optional>
+#include <string>
+
+#include "util/file_io.h"
 
 namespace ringkv {
 
@@ -33,6 +37,21 @@ class CloseOnFork {
 
  private:
   const int descriptor_;
+};
+
+// An open file that no child of fork() keeps, even if another thread forks while it is being opened. A lock
+// on it therefore ends with this process.
+class UninheritedFile {
+ public:
+  // Takes the arguments of FileDescriptor::open. If it has failed, errno says why.
+  UninheritedFile(const std::string& path, int flags);
+
+  explicit operator bool() const { return static_cast<bool>(file_); }
+  int number() const { return file_.number(); }
+
+ private:
+  FileDescriptor file_;
+  std::optional<CloseOnFork> close_on_fork_;
 };
 
 // A mutex that is free in the child, because fork() waits until no other thread holds it. Its holder must not

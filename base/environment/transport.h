@@ -58,6 +58,8 @@ struct VerifiedIdentity {
   std::vector<std::string> dns_names = {};
   uint64_t starts_at_ms = 0;  // of the certificate, since 1970
   std::string problem = {};   // why the certificate is not valid
+  // The connection uses the Unix socket of a data directory, and the other end is the store's user or root.
+  bool is_local = false;
 
   friend bool operator==(const VerifiedIdentity&, const VerifiedIdentity&) = default;
 };

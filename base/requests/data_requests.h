@@ -91,6 +91,7 @@ struct ExportRange {
   bool knows_consistent_buckets = true;  // It is false only in a request of a client before 0.3.0.
   uint64_t cut = 0;                      // If not zero, the export reads this cut (see CutReport).
   std::string keeper = {};               // of that cut
+  bool salvage = false;                  // as in ExportOptions
 };
 
 struct ClientScan {

@@ -17,8 +17,7 @@ inline constexpr size_t kSecretAuthoritiesMax = 4;
 inline constexpr size_t kSignatureBytesMax = 160;
 
 inline constexpr const char* kClusterSecretAdvice =
-    "give it the members' cluster.secret, with its present CA, as --cluster-secret-file "
-    "(Options::cluster_secret_file)";
+    "give it the members' cluster.secret, with its present CA, as --cluster-secret-file";
 
 // It has one signature for each CA of the sender's secret, because the sender may not know which one counts.
 using SecretProof = std::vector<std::string>;

@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "client/api/calls/start_thread.h"
 #include "client/backup/checkpoint.h"
 
 namespace ringkv::backup {
@@ -43,8 +44,13 @@ Status CopyRun::run(const Directory& directory, const BackupProgressCallback& on
     }
   } threads{pages_};
   std::unique_lock lock(mutex_);
-  for (; threads_running_ < kCopyThreads; ++threads_running_)
-    threads.running.emplace_back([this] { copy_slices(); });
+  for (; threads_running_ < kCopyThreads; ++threads_running_) {
+    std::thread thread;
+    const Status started = start_thread(thread, "the backup ", [this] { copy_slices(); });
+    if (!started.ok() && threads_running_ == 0) return started;
+    if (!started.ok()) break;
+    threads.running.push_back(std::move(thread));
+  }
   size_t slices_saved = manifest_.slices.size();
   auto saved_at = std::chrono::steady_clock::now();
   for (bool has_ended = false; !has_ended;) {

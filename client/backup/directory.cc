@@ -117,10 +117,11 @@ Result<std::optional<File>> lock_directory(const std::string& path, Directory::A
 
 }  // namespace
 
-Result<Directory> Directory::open(const std::string& path, Access access) {
-  if (path.empty() || path.find('\0') != std::string::npos)
+Result<Directory> Directory::open(const std::string& given, Access access) {
+  if (given.empty() || given.find('\0') != std::string::npos)
     return invalid_argument("the name of the backup directory is empty or has a zero byte");
-  if (Status status = check_local_path(path); !status.ok()) return status;
+  if (Status status = check_local_path(given); !status.ok()) return status;
+  const std::string path = absolute_path(given);
   if (access == Access::kCreate) {
     if (Status status = make_folder(path); !status.ok()) return status;
   }

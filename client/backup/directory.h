@@ -20,7 +20,7 @@ class Directory {
     kCreate,  // also makes the directory if it is missing or empty
   };
 
-  static Result<Directory> open(const std::string& path, Access access);
+  static Result<Directory> open(const std::string& given, Access access);
 
   const std::string& path() const { return path_; }
   std::string path_of(const std::string& name) const { return path_ + '/' + name; }

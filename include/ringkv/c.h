@@ -55,6 +55,9 @@ typedef struct ringkv_transaction_t ringkv_transaction_t;
 typedef struct ringkv_group_changes_t ringkv_group_changes_t;
 typedef struct ringkv_mirror_t ringkv_mirror_t;
 typedef struct ringkv_queue_t ringkv_queue_t;
+typedef struct ringkv_backup_options_t ringkv_backup_options_t;
+typedef struct ringkv_restore_options_t ringkv_restore_options_t;
+typedef struct ringkv_report_t ringkv_report_t;
 
 // The library's version, such as "0.4.0".
 const char* ringkv_version(void);
@@ -110,7 +113,8 @@ enum {
   RINGKV_REASON_CUT_LOST = 22,
   RINGKV_REASON_CUTS_UNSUPPORTED = 23,
   RINGKV_REASON_NO_SUCH_INDEX = 24,
-  RINGKV_REASON_INDEX_BUILDING = 25
+  RINGKV_REASON_INDEX_BUILDING = 25,
+  RINGKV_REASON_NEEDS_PEER_ADDRESS = 26
 };
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
@@ -197,6 +201,8 @@ ringkv_code_t ringkv_options_set_durability(ringkv_options_t* options, int durab
 ringkv_code_t ringkv_options_set_inline_writes(ringkv_options_t* options, int inline_writes);
 // The `directory` of ringkv_open() must then be NULL or "".
 ringkv_code_t ringkv_options_set_in_memory(ringkv_options_t* options, int in_memory);
+// Several processes may then open the directory at once (docs/sharing.md).
+ringkv_code_t ringkv_options_set_shared(ringkv_options_t* options, int shared);
 ringkv_code_t ringkv_options_set_memory_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_disk_reserve_bytes(ringkv_options_t* options, uint64_t bytes);
 ringkv_code_t ringkv_options_set_hint_budget_bytes(ringkv_options_t* options, uint64_t bytes);
@@ -813,6 +819,56 @@ ringkv_code_t ringkv_wait_until_converged(ringkv_store_t* store, const ringkv_wa
                                           ringkv_error_t** error);
 ringkv_code_t ringkv_wait_until_hints_drained(ringkv_store_t* store, const ringkv_wait_options_t* options,
                                               ringkv_error_t** error);
+
+// ---- Backups (docs/backup.md). The options are those of ringkv/backup.h and ringkv/restore.h.
+
+enum { RINGKV_MOMENT_PREFER = 0, RINGKV_MOMENT_REQUIRE = 1, RINGKV_MOMENT_OFF = 2 };
+
+ringkv_backup_options_t* ringkv_backup_options_create(void);
+// The default is all buckets. "" is the default bucket.
+ringkv_code_t ringkv_backup_options_set_bucket(ringkv_backup_options_t* options, const char* bucket);
+ringkv_code_t ringkv_backup_options_set_full(ringkv_backup_options_t* options, int full);
+ringkv_code_t ringkv_backup_options_set_strict(ringkv_backup_options_t* options, int strict);
+ringkv_code_t ringkv_backup_options_set_moment(ringkv_backup_options_t* options, int moment);
+ringkv_code_t ringkv_backup_options_set_keep(ringkv_backup_options_t* options, uint32_t backups);
+ringkv_code_t ringkv_backup_options_set_bytes_per_second(ringkv_backup_options_t* options, uint64_t bytes);
+// Any thread may call it. The call with these options then ends with RINGKV_CANCELLED.
+void ringkv_backup_options_cancel(ringkv_backup_options_t* options);
+void ringkv_backup_options_free(ringkv_backup_options_t* options);
+
+enum {
+  RINGKV_RESTORE_EMPTY = 0,
+  RINGKV_RESTORE_MISSING = 1,
+  RINGKV_RESTORE_OVERWRITE = 2,
+  RINGKV_RESTORE_EXACT = 3
+};
+
+ringkv_restore_options_t* ringkv_restore_options_create(void);
+ringkv_code_t ringkv_restore_options_set_id(ringkv_restore_options_t* options, const char* id);
+ringkv_code_t ringkv_restore_options_set_mode(ringkv_restore_options_t* options, int mode);
+ringkv_code_t ringkv_restore_options_set_bucket(ringkv_restore_options_t* options, const char* bucket);
+ringkv_code_t ringkv_restore_options_set_into(ringkv_restore_options_t* options, const char* bucket);
+ringkv_code_t ringkv_restore_options_set_prefix(ringkv_restore_options_t* options, const char* prefix,
+                                                size_t size);
+ringkv_code_t ringkv_restore_options_set_shift_expiry(ringkv_restore_options_t* options, int shift);
+ringkv_code_t ringkv_restore_options_set_dry_run(ringkv_restore_options_t* options, int dry_run);
+ringkv_code_t ringkv_restore_options_set_bytes_per_second(ringkv_restore_options_t* options, uint64_t bytes);
+void ringkv_restore_options_cancel(ringkv_restore_options_t* options);
+void ringkv_restore_options_free(ringkv_restore_options_t* options);
+
+// `options` and `report` may be NULL. A restore is not atomic, so one that fails may have written keys.
+ringkv_code_t ringkv_create_backup(ringkv_store_t* store, const ringkv_backup_options_t* options,
+                                   const char* directory, ringkv_report_t** report, ringkv_error_t** error);
+ringkv_code_t ringkv_restore_backup(ringkv_store_t* store, const ringkv_restore_options_t* options,
+                                    const char* directory, ringkv_report_t** report, ringkv_error_t** error);
+
+// The id of the backup that was made or restored.
+const char* ringkv_report_id(const ringkv_report_t* report);
+// The document that `kvctl backup create --json` or `kvctl restore --json` prints.
+const char* ringkv_report_json(const ringkv_report_t* report);
+size_t ringkv_report_warning_count(const ringkv_report_t* report);
+const char* ringkv_report_warning(const ringkv_report_t* report, size_t index);
+void ringkv_report_free(ringkv_report_t* report);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -60,8 +60,9 @@ struct ClientOptions {
   std::string ca_pem = {};
   std::string token = {};  // It needs `ca_pem`, because a token is never sent in plain.
 
-  // The data directory of a node that runs on this machine. The client talks only to that node, and proves
-  // the node's own key, which makes it an administrator. `nodes` is ignored.
+  // The data directory of a node that runs on this machine. The client talks only to that node, as an
+  // administrator. It uses the socket of a shared store, or else the client port with the node's own key.
+  // `nodes` is ignored.
   std::string data_directory = {};
 
   // The gets of a hot key go to its less loaded owners (docs/hot-keys.md). False: always to its first owner.

@@ -7,13 +7,18 @@
 // It has threads of its own and installs no signal handlers, changes no locale, never exits and writes to no
 // stream.
 //
+// exit() closes every Db that is still open, before the destructors of the program's globals run. Calls from
+// those destructors fail with StatusReason::kStoreClosed. Statics that were completed after the first
+// Db::open are destroyed earlier, and can still use their Db.
+//
 // After fork(), a Db works only in the parent. In the child:
 //   - Its calls and close() fail at once with FORBIDDEN, epoch() is 0, and pending callbacks never run.
 //     Destroying it is safe and does nothing.
 //   - Its directory lock and its sockets are closed, so the parent can close the Db and open it again.
 //     Its data files stay open, and deleted ones keep their disk space, until the child calls exec() or ends.
 //   - Db::open fails with FORBIDDEN if the parent has ever opened a Db, even one that is closed by now.
-//     A daemon must therefore fork before it opens its first Db. Client::connect works.
+//     A daemon must therefore fork before it opens its first Db. Client::connect works, and so does
+//     Options::shared while another process runs the node.
 //   - exit() keeps its exit code and flushes stdio and std::cout. It skips the atexit handlers and static
 //     destructors that were registered before the parent's first Db::open returned.
 // A child that was forked inside a callback must call exec() or exit, and must not return from the callback.

@@ -16,7 +16,10 @@ namespace ringkv {
 
 enum class Placer : uint8_t { kBalanced, kHashed };
 enum class LogSeverity : uint8_t { kDebug, kInfo, kWarning, kError };
+// How a message names an option: Options::peer_address, ringkv_options_set_peer_address, or --peer.
+enum class OptionNames : uint8_t { kCpp, kC, kFlags };
 
+// Db::open resolves relative paths at once, so the program may change its working directory afterwards.
 struct Options {
   std::string data_directory = {};
 
@@ -194,6 +197,14 @@ struct Options {
   // closed. It can't join a cluster or be joined, and `data_directory` must be empty. It implies `bootstrap`
   // and `inline_writes`, and `replicas` is 1 by default. It has no TLS.
   bool in_memory = false;
+
+  // Lets several processes open the directory at once (docs/sharing.md). One of them runs the node, all of
+  // them call it through a Unix socket in the directory, and another takes over when that one ends. All must
+  // give the same durability, TLS settings and addresses. Without `bootstrap`, `join` and `peer_address`, a
+  // new directory becomes a lone store, and `replicas` is 1 by default. `inline_writes` has no effect.
+  bool shared = false;
+
+  OptionNames option_names = OptionNames::kCpp;  // in the errors of Db::open, and in the log
 };
 
 }  // namespace ringkv

@@ -64,6 +64,7 @@ enum class StatusReason : uint8_t {
   kCutsUnsupported = 23,    // A member is too old for a backup of one moment.
   kNoSuchIndex = 24,        // The scan names an index that its bucket doesn't have.
   kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
+  kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.
 };
 
 class [[nodiscard]] Status {

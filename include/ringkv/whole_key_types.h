@@ -70,6 +70,10 @@ struct ExportOptions {
   bool allow_ordered = false;
   std::string first_key = {};  // Keys of `first_token` that are below this one are left out.
   CutId cut = {};              // Reads this cut instead of the live keys. See StatusReason::kCutLost.
+  // Reads whichever owners are up, even a single one, so the page may lack writes or hold deleted keys. A
+  // partition without any is left out, and the page is then degraded. A node before release 0.6.0 still
+  // demands its quorum. It can't be combined with `cut` or `all_acknowledged`.
+  bool salvage = false;
 };
 
 struct ExportedKey {

@@ -83,6 +83,10 @@ ringkv_code_t ringkv_options_set_in_memory(ringkv_options_t* options, int in_mem
   return set(options, __func__, [&](auto& to) { to.in_memory = in_memory != 0; });
 }
 
+ringkv_code_t ringkv_options_set_shared(ringkv_options_t* options, int shared) {
+  return set(options, __func__, [&](auto& to) { to.shared = shared != 0; });
+}
+
 ringkv_code_t ringkv_options_set_keep_labels(ringkv_options_t* options, int keep_labels) {
   return set(options, __func__, [&](auto& to) { to.keep_labels = keep_labels != 0; });
 }

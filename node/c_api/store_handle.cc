@@ -79,6 +79,7 @@ ringkv_code_t ringkv_open(const char* directory, const ringkv_options_t* options
     ringkv::Options complete = ringkv::c_api::or_defaults(options);
     if (directory != nullptr || !complete.in_memory)
       complete.data_directory = ringkv::c_api::text_from(directory, "directory");
+    complete.option_names = ringkv::OptionNames::kC;
     complete.is_open_cancelled = [options] { return options != nullptr && options->cancelled; };
     auto outcome = ringkv::Db::open(complete);
     if (!outcome.ok() && complete.is_open_cancelled())

@@ -325,6 +325,14 @@ void Life::on_message(NodeId, ReclaimDisk&& range, MessageOutbox&) {
       });
 }
 
+bool Life::retire_boots_alone() {
+  withdraw_from_local_reader();
+  MessageOutbox outbox;
+  const bool needs_feature = convergence_.retire_boots_alone(outbox);
+  perform(outbox);
+  return needs_feature;
+}
+
 // The batches are staged ahead of the messages that follow them, so they reach the disk no later than those.
 void Life::on_message(NodeId, RetiredBatches retired, MessageOutbox& outbox) {
   withdraw_from_local_reader();  // Its threads read the list.
@@ -628,12 +636,17 @@ void Life::save_and_flush(std::function<void(Status)> done) {
 
 void Life::measure_disk(std::function<void(DiskSpace)> done) {
   auto space = std::make_shared<DiskSpace>();
+  auto files = std::make_shared<Status>();
   jobs_.run(
       Lane::kRead,
-      [space](Engine& engine) {
+      [space, files](Engine& engine) {
         *space = {engine.disk_free_bytes(), engine.disk_size_bytes()};
+        *files = engine.check_files();
       },
-      [space, done = std::move(done)] { done(*space); });
+      [this, space, files, done = std::move(done)] {
+        if (!files->ok() && !failed_) return callbacks_.failed(*files);
+        done(*space);
+      });
 }
 
 // Behind the deletes that are staged.

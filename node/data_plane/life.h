@@ -146,6 +146,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_link_restored(NodeId node) override;
   void on_boot(NodeId node) override;
   void set_boots(BootClosing::Boots boots) override;
+  bool retire_boots_alone() override;
   void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) override;
   void pace_transfers(TransferPace::Second second) override;
   void lose_all() override;
@@ -194,6 +195,7 @@ class Life final : public DataPlane, private Committer::Observer {
     uint64_t free_bytes = 0;
     uint64_t size_bytes = 0;
   };
+  // If the files are gone, the store fails instead.
   void measure_disk(std::function<void(DiskSpace)> done);
   // All that was deleted gives its disk back; takes as long as rewriting the store.
   // `done` may be empty. It is not called if the store fails first.

@@ -82,8 +82,7 @@ Result<RingDescription> check_or_found(Engine& engine, const Identity& identity,
   }
   if (!founding.bootstrap) {
     return invalid_argument(
-        "the data directory holds no data yet. Use --bootstrap to create a cluster, --join HOST:PORT to join "
-        "one, or --dev for a single test node");
+        "the data directory holds no data yet. Use --bootstrap to create a cluster, or --join to join one");
   }
   Result<RingDescription> ring = found_ring(identity, founding);
   if (!ring.ok()) return ring;

@@ -48,9 +48,15 @@ void ClientDoor::write_answer(ConnectionId id, Connection& connection, uint64_t 
 
 // A client before release 0.4.0 ignores this frame, because it answers none of its requests.
 void ClientDoor::announce_stop(const Status& why) {
+  announced_stop_ = why;
   for (const auto& [id, connection] : connections_) {
     if (connection.welcomed) codec_.encode_refusal(why, transport_.output(id));
   }
+}
+
+bool ClientDoor::has_local_clients() const {
+  return std::any_of(connections_.begin(), connections_.end(),
+                     [](const auto& one) { return one.second.proved.is_local; });
 }
 
 void ClientDoor::close_all() {
@@ -161,6 +167,7 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
                                    ", but this node supports only protocol ", kProtocolVersion,
                                    ": use a client of the same release"));
   }
+  if (refused.ok() && connection.proved.is_local) refused = announced_stop_;
   const Result<Welcome> welcome = refused.ok() ? welcome_() : Result<Welcome>(refused);
   if (!welcome.ok()) return refuse(id, connection, welcome.status()), false;
   Result<Caller> caller =

@@ -48,6 +48,8 @@ class ClientDoor final : public RequestDoor {
   void check_logins(Time now) override;
   void announce_stop(const Status& why) override;
   void close_all() override;
+  // Whether a process is connected through the socket of a shared store.
+  bool has_local_clients() const;
 
   void add_to(Metrics& metrics) const override;
   const Statistics& statistics() const { return statistics_; }
@@ -107,6 +109,7 @@ class ClientDoor final : public RequestDoor {
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::map<ClientKey, ConnectionId> by_client_;
+  Status announced_stop_;
   Statistics statistics_;
 };
 

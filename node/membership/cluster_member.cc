@@ -247,6 +247,8 @@ void ClusterMember::start(std::function<void(Status)> greeted) {
   greetings_.start(others_, [this, greeted = std::move(greeted)](Status status) {
     // Until the members hear of it, they send the updates of this node's keys to the next owner.
     if (status.ok() && !planted(Plant::kAnnounceStartLate)) announce_fitness();
+    if (status.ok() && !may_have_peers() && data_plane_.retire_boots_alone())
+      add_retirement_feature(environment_.clock.now());
     greeted(std::move(status));
   });
 }
@@ -484,10 +486,16 @@ void ClusterMember::update_boots(Time now) {
   const RingDescription& ring = this->ring().description();
   BootClosing::Boots boots = greetings_.lives_met().agreed(ring, *gossip_, gossip_->own());
   boots.retires = check_unasked_feature(ring, kRetiredBootsFeature, features_of()).ok();
-  const bool lacks_feature = boots.retires && !ring.features.contains(kRetiredBootsFeature);
   data_plane_.set_boots(std::move(boots));
-  if (!lacks_feature || !data_plane_.retirement().needs_feature() || !changer_.idle()) return;
-  // A failure is not reported, because the next call tries again.
+  if (data_plane_.retirement().needs_feature()) add_retirement_feature(now);
+}
+
+// A failure is not reported, because the next call tries again.
+void ClusterMember::add_retirement_feature(Time now) {
+  const RingDescription& ring = this->ring().description();
+  if (ring.features.contains(kRetiredBootsFeature) || !changer_.idle() ||
+      !check_unasked_feature(ring, kRetiredBootsFeature, features_of()).ok())
+    return;
   change_ring(with_unasked_feature(kRetiredBootsFeature, features_of()), now + RingDriver::kTurn,
               [](const Status&) {});
 }

@@ -168,6 +168,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void apply_round_trips();
   void update_own_state(Time now);
   void update_boots(Time now);
+  void add_retirement_feature(Time now);
   void renew_ring(Time now);
   FeaturesOf features_of() const;
   void pace_transfers();

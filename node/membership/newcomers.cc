@@ -367,10 +367,9 @@ Status Newcomers::check_voters(const RingEdit& edit) const {
 // answers where it was.
 void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& member, const Answer& answer) {
   const Address address = member_.address(member.node);
-  const Status in_use =
-      forbidden(cat("the name ", member.name, " is used by the running node at ", address,
-                    ". Choose another name for the node at ", request.peer_address,
-                    " with --name (Options::name). To replace the running node, stop it first"));
+  const Status in_use = forbidden(cat("the name ", member.name, " is used by the running node at ", address,
+                                      ". Choose another name for the node at ", request.peer_address,
+                                      " with --name. To replace the running node, stop it first"));
   if (member.node == member_.self) return answer(refusal(in_use));
   const auto ask = [this, alive = alive_, request, answer, in_use, member](const Result<PeerWelcome>& found) {
     if (!*alive) return;
@@ -384,13 +383,13 @@ void Newcomers::take_place(const JoinRequest& request, const ringkv::Member& mem
           "member ", member.name, " is in rack ", member.rack, " with weight ", member.weight,
           ", but the joining node has the same name with rack ", request.rack, " and weight ", request.weight,
           ". To replace that member, use its --rack and --weight. To add a node, choose another name with "
-          "--name (Options::name)"))));
+          "--name"))));
     }
     if (member_.health(member.node) != Health::kDown) {
       return answer(refusal(unavailable(cat(
           "the name ", member.name,
           " belongs to a member that doesn't answer but isn't known to be down yet. To replace that member, "
-          "try again in a few seconds. To add a node, choose another name with --name (Options::name)"))));
+          "try again in a few seconds. To add a node, choose another name with --name"))));
     }
     links_.identify(
         request.peer_address, request.node, kReachBackWithin,

@@ -36,8 +36,7 @@ Status check_secret_fits(const RingDescription& ring, const Identity& self, cons
   return invalid_argument(cat(
       "the cluster of ", self.name,
       ring.has_cluster_secret()
-          ? " was founded from a cluster secret, so every start needs --cluster-secret-file "
-            "(Options::cluster_secret_file)"
+          ? " was founded from a cluster secret, so every start needs --cluster-secret-file"
           : " was not founded from a cluster secret, and can't adopt one: leave out --cluster-secret-file"));
 }
 
@@ -91,10 +90,9 @@ Status check_keyring_fits(const RingDescription& ring, const Identity& self, con
 
 Status check_tls_is_required(const RingSecurity& security) {
   if (security.mode == TlsMode::kRequired) return {};
-  return invalid_argument(
-      cat("the cluster's TLS mode is ", name_of(security.mode),
-          ", so whoever reaches this node may read and change everything. An address that is not "
-          "loopback needs --insecure-network until `kvctl tls require` has run"));
+  return invalid_argument(cat("the cluster's TLS mode is ", name_of(security.mode),
+                              ", so whoever reaches this node may read and change everything. Use "
+                              "--insecure-network until `kvctl tls require` has run"));
 }
 
 }  // namespace ringkv

@@ -12,6 +12,7 @@ inherited store fail with FORBIDDEN. Under gevent or eventlet, a feed or a wait_
 is killed or gets a Timeout.
 """
 from ._atomic import Check, Delete, Get, Put, Update
+from ._backups import Backup, Restore
 from ._errors import Code, ConditionFailedError, Error, FailedError, Reason, UnknownOutcomeError
 from ._feeds import Feed
 from ._library import library_version
@@ -28,7 +29,7 @@ from ._transact import Transaction
 
 __version__ = library_version()
 
-__all__ = ["DELETE", "KEEP", "Action", "Check", "Code", "ConditionFailedError", "Delete", "Error", "FailedError",
-           "Fault", "Feed", "Get", "GetResult", "Lock", "LockLostError", "Mirror", "NewToken", "Operation",
-           "OperationResult", "Put", "Reason", "Receipt", "ScanEntry", "Site", "Store", "Transaction",
-           "UnknownOutcomeError", "Update", "UpdateResult", "Value", "WatchResult", "connect", "open"]
+__all__ = ["DELETE", "KEEP", "Action", "Backup", "Check", "Code", "ConditionFailedError", "Delete", "Error",
+           "FailedError", "Fault", "Feed", "Get", "GetResult", "Lock", "LockLostError", "Mirror", "NewToken",
+           "Operation", "OperationResult", "Put", "Reason", "Receipt", "Restore", "ScanEntry", "Site", "Store",
+           "Transaction", "UnknownOutcomeError", "Update", "UpdateResult", "Value", "WatchResult", "connect", "open"]

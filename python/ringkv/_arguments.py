@@ -16,11 +16,14 @@ Path = Union[str, bytes, "os.PathLike[str]", "os.PathLike[bytes]"]
 Duration = Union[float, timedelta]  # a number counts seconds
 # The names are in the order of their constants in ringkv/c.h.
 Durability = Literal["synced", "buffered"]
+Moment = Literal["prefer", "require", "off"]
+RestoreMode = Literal["empty", "missing", "overwrite", "exact"]
 Placer = Literal["balanced", "hashed"]
 Scope = Literal["global", "local"]
 Conflict = Literal["siblings", "lww", "consistent"]  # The C API takes these names as strings.
 
-_CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer), "scope": get_args(Scope)}
+_CHOICES = {"durability": get_args(Durability), "placer": get_args(Placer), "scope": get_args(Scope),
+            "moment": get_args(Moment), "mode": get_args(RestoreMode)}
 _DURATIONS = {"timeout", "ttl", "connect_timeout", "join_timeout", "bootstrap_timeout", "bootstrap_wait",
               "round_interval", "scrub_interval", "drop_grace", "auto_remove_after", "tls_lifetime", "wait",
               "queue_delay", "slow_after", "http_idle_timeout"}
@@ -118,9 +121,9 @@ def set_options(options: Handle, **values: object) -> Handle:
         if name == "context":
             context = bytes_of(name, value)
             setter(options, context, len(context))
-        elif name == "separator":
-            separator = key_of(value, name)
-            setter(options, separator, len(separator))
+        elif name in ("separator", "prefix"):
+            key = key_of(value, name)
+            setter(options, key, len(key))
         else:
             setter(options, _option_of(name, value, SIGNATURES[f"{kind}_set_{name}"][-1]))
     return options

@@ -57,6 +57,7 @@ class Reason(enum.Enum):
     CUTS_UNSUPPORTED = 23
     NO_SUCH_INDEX = 24
     INDEX_BUILDING = 25
+    NEEDS_PEER_ADDRESS = 26
 
 
 class Error(Exception):

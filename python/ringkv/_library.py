@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import ctypes
 import os
+import re
 import sys
 from collections.abc import Callable
 from ctypes import c_char_p, c_double, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
@@ -25,7 +26,7 @@ _SETTERS: dict[str, dict[type, str]] = {
     "options": {
         c_int: "set_bootstrap set_plan_only set_placer set_durability set_wait_for_disk_space set_log_severity "
                "set_tls set_require_tls set_audit_data set_resp_cross_key set_resp_strict_select set_keep_labels "
-               "set_inline_writes set_in_memory",
+               "set_inline_writes set_in_memory set_shared",
         c_uint32: "set_bootstrap_expect set_replicas set_partitions",
         c_uint64: "set_bootstrap_timeout set_bootstrap_wait set_join_timeout set_memory_bytes set_disk_reserve_bytes "
                   "set_hint_budget_bytes set_round_interval set_scrub_interval set_drop_grace set_auto_remove_after "
@@ -54,6 +55,10 @@ _SETTERS: dict[str, dict[type, str]] = {
     "bucket_options": {c_int: "set_exist_ok set_change_existing set_scope", c_uint32: "set_r set_w",
                        c_uint64: "set_ttl set_max_bytes set_timeout",
                        c_char_p: "set_conflict"},
+    "backup_options": {c_int: "set_full set_strict set_moment", c_uint32: "set_keep", c_uint64: "set_bytes_per_second",
+                       c_char_p: "set_bucket"},
+    "restore_options": {c_int: "set_mode set_shift_expiry set_dry_run", c_uint64: "set_bytes_per_second",
+                        c_char_p: "set_id set_bucket set_into"},
     "atomic": {c_int: "set_keep_going", c_uint64: "set_ttl set_if_revision", c_char_p: "set_bucket",
                c_void_p: "set_operations"},
 }
@@ -65,7 +70,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     **{f"{kind}_create": (c_void_p,) for kind in (*_SETTERS, "batch", "log_queue", "operations", "queue")},
     **{f"{kind}_free": (None, c_void_p)
        for kind in (*_SETTERS, "batch", "log_queue", "error", "store", "entry", "receipt", "results", "scan",
-                    "token", "operations", "update_result", "lock", "sites", "mirror", "queue")},
+                    "token", "operations", "update_result", "lock", "sites", "mirror", "queue", "report")},
     "version": (c_char_p,),
     "error_code": (c_int, c_void_p),
     "error_outcome": (c_int, c_void_p),
@@ -201,6 +206,15 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "token_text": (c_char_p, c_void_p),
     "token_ca_pem": (c_char_p, c_void_p),
     "token_credentials": (c_char_p, c_void_p),
+    "backup_options_cancel": (None, c_void_p),
+    "restore_options_cancel": (None, c_void_p),
+    "restore_options_set_prefix": (c_int, c_void_p, *_BYTES),
+    "create_backup": (c_int, *_REQUEST, c_char_p, *_OUTPUTS),
+    "restore_backup": (c_int, *_REQUEST, c_char_p, *_OUTPUTS),
+    "report_id": (c_char_p, c_void_p),
+    "report_json": (c_char_p, c_void_p),
+    "report_warning_count": (c_size_t, c_void_p),
+    "report_warning": (c_char_p, c_void_p, c_size_t),
     "wait_until_joined": (c_int, *_REQUEST, c_void_p),
     "wait_until_converged": (c_int, *_REQUEST, c_void_p),
     "wait_until_hints_drained": (c_int, *_REQUEST, c_void_p),
@@ -255,12 +269,25 @@ def text_of(string: bytes) -> str:
     return string.decode(errors="backslashreplace")
 
 
+def _keyword_of(setter: re.Match[str]) -> str:
+    kind, name, turned_off = setter.groups()
+    if name[4:] not in ("placer", "durability", "mode", "moment") and name in _SETTERS[kind][c_int].split():
+        return f"{name[4:]}={not turned_off}"
+    return "`http_hosts`" if name == "add_http_host" else f"`{name[4:]}`"
+
+
+def message_of(string: bytes) -> str:
+    """The library's messages name options by their C setters. This names them by their keywords."""
+    return re.sub(r"(?<![^ (])ringkv_((?:backup_|restore_)?options)_((?:set|add)_[a-z_]+)( = false)?", _keyword_of,
+                  text_of(string))
+
+
 def library_version() -> str:
     return text_of(lib.ringkv_version())
 
 
 def exception_of(error: Handle | int) -> Error:
-    code, message = Code(lib.ringkv_error_code(error)), text_of(lib.ringkv_error_message(error))
+    code, message = Code(lib.ringkv_error_code(error)), message_of(lib.ringkv_error_message(error))
     if lib.ringkv_error_outcome(error) == OUTCOME_UNKNOWN:
         failure: Error = UnknownOutcomeError(code, message, text_of(lib.ringkv_error_operation_id(error)))
     elif code is Code.CONDITION_FAILED:

@@ -7,18 +7,25 @@ from __future__ import annotations
 
 import ctypes
 import logging
+import sys
 import threading
 from collections.abc import Callable, Iterator
 
 from ._green_threads import cooperative
-from ._library import Handle, lib, text_of
+from ._library import Handle, lib, message_of, text_of
 
 _LEVELS = (logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR)  # by the severities of ringkv/c.h
 _AUDIT_MODULE = b"audit.entry"  # see ringkv_options_set_audit_queue
+_OPTIONS_MODULE = b"options"  # It warns of ignored options, which nobody should miss.
 _FLUSH_SECONDS_MAX = 1.0  # The thread that closes may hold a lock that a handler needs.
 
 _logger = logging.getLogger("ringkv")
 _logger.addHandler(logging.NullHandler())
+
+
+def _is_logging_configured() -> bool:
+    return bool(logging.root.handlers or _logger.getChild("options").handlers) or not _logger.propagate or any(
+        not isinstance(handler, logging.NullHandler) for handler in _logger.handlers)
 
 
 class LogForwarder:
@@ -47,7 +54,8 @@ class LogForwarder:
         """Yields the severity, the module and the message of each line. It blocks while the queue is empty."""
         severity, module, message = ctypes.c_int(), ctypes.c_char_p(), ctypes.c_char_p()
         while lib.ringkv_log_queue_next(self._queue, *map(ctypes.byref, (severity, module, message))):
-            yield severity.value, module.value or b"node", text_of(message.value or b"")
+            decode = text_of if module.value == _AUDIT_MODULE else message_of
+            yield severity.value, module.value or b"node", decode(message.value or b"")
 
     def _forward(self) -> None:
         for severity, module, message in cooperative(self._lines()):
@@ -58,3 +66,5 @@ class LogForwarder:
                     _logger.exception("%s: the audit function failed", self._peer)
                 continue
             _logger.getChild(text_of(module)).log(_LEVELS[severity], "%s: %s", self._peer, message)
+            if module == _OPTIONS_MODULE and not _is_logging_configured():
+                print(f"ringkv: {self._peer}: {message}", file=sys.stderr)

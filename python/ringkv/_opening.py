@@ -26,6 +26,7 @@ def _open_peer(directory: bytes, options: Handle, name: str, wants_log: bool,
 
 
 def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
+         shared: bool = False,
          in_memory: bool = False,
          bootstrap: bool = False,
          join: str | Iterable[str] = (),
@@ -88,6 +89,9 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
     serves Redis clients. With `log`, its messages go to the logger "ringkv". `http_hosts` lists further host names
     that the HTTP port answers to.
 
+    With `shared`, several processes can open the directory at once (docs/sharing.md). A new directory then becomes a
+    lone store, unless the options ask for a cluster.
+
     With `in_memory` and no directory, the store is new and alone, and touches no file. Use that in tests.
 
     `site` names the peer's data centre, and `host` the machine that it shares with other peers (docs/sites.md).
@@ -115,7 +119,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
         resp_address=resp_address, resp_cross_key=resp_cross_key, site=site, host=host, keep_labels=keep_labels,
         advertised_resp_address=advertised_resp_address, resp_strict_select=resp_strict_select,
         queue_delay=queue_delay, slow_after=slow_after, http_idle_timeout=http_idle_timeout,
-        cluster_secret_file=cluster_secret_file, in_memory=in_memory, inline_writes=inline_writes)
+        cluster_secret_file=cluster_secret_file, in_memory=in_memory, inline_writes=inline_writes, shared=shared)
     for address in addresses_of("join", join):
         lib.ringkv_options_add_join(options, address)
     for address in addresses_of("http_hosts", http_hosts):

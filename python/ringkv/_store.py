@@ -6,9 +6,10 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
-from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Scope, bytes_of, key_of, options_of, signed_of,
-                         string_of)
+from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, bytes_of, key_of,
+                         options_of, signed_of, string_of)
 from ._atomic import Entry, atomic_of, atomic_results_of
+from ._backups import Backup, Restore, create_backup, restore_backup
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
 from ._indexes import IndexValue, add_indexes
@@ -389,6 +390,29 @@ class Store(Addresses):
     def wait_until_hints_drained(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
         """Waits until every member answers and holds no hints."""
         self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
+
+    def create_backup(self, directory: Path, *, bucket: str | None = None, full: bool = False, strict: bool = False,
+                      moment: Moment = "prefer", keep: int | None = None,
+                      bytes_per_second: int | None = None) -> Backup:
+        """Backs up all buckets, or one, into a local directory while the store serves (docs/backup.md).
+
+        The backup is incremental if the directory has an earlier one. With `keep`, older backups are pruned.
+        """
+        options = options_of("backup_options", bucket=bucket, full=full, strict=strict, moment=moment, keep=keep,
+                             bytes_per_second=bytes_per_second)
+        return create_backup(self._handle, options, directory)
+
+    def restore_backup(self, directory: Path, *, id: str | None = None, mode: RestoreMode = "empty",
+                       bucket: str | None = None, into: str | None = None, prefix: Key | None = None,
+                       shift_expiry: bool = False, dry_run: bool = False,
+                       bytes_per_second: int | None = None) -> Restore:
+        """Restores the newest backup of the directory, or the one with this `id`.
+
+        By default the store must be empty. A restore is not atomic, so one that raises an error may have written keys.
+        """
+        options = options_of("restore_options", id=id, mode=mode, bucket=bucket, into=into, prefix=prefix,
+                             shift_expiry=shift_expiry, dry_run=dry_run, bytes_per_second=bytes_per_second)
+        return restore_backup(self._handle, options, directory)
 
     def create_token(self, name: str, roles: str | Iterable[str], *, ttl: Duration | None = None) -> NewToken:
         """Creates an API token with roles such as "read", "write:BUCKET", "write:*", "monitor" and "admin"."""

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/check.h"
 #include "base/plants.h"
 #include "base/ring/features.h"
 
@@ -224,13 +225,45 @@ void BootRetirement::close(Time now, const BootClosing::LastComplete& last_compl
   if (std::any_of(boots.latest.begin(), boots.latest.end(), is_retired) && !planted(Plant::kRetireLiveBoot) &&
       !planted(Plant::kCoverUnlistedBoot))
     return;
+  add_mark_to_floors(head, outbox);
+}
+
+void BootRetirement::add_mark_to_floors(const Mark& mark, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
     if (view.ring().is_owner(view.self(), partition) || planted(Plant::kMarkEverywhere))
-      environment_.store.retire(partition, head);
+      environment_.store.retire(partition, mark);
   }
   outbox.staged();
   environment_.floors_raised = true;
+}
+
+// ---- A lone store
+
+// Nobody else holds a write of an ended boot, so there is nobody to wait for. A program that runs for less
+// than the usual pauses would otherwise never retire any.
+bool BootRetirement::retire_alone(MessageOutbox& outbox) {
+  RecordStore& store = environment_.store;
+  const RingDescription& ring = environment_.view.ring().description();
+  CHECK(ring.members.size() == 1);
+  const bool is_settled =
+      !ring.change && environment_.hints.counts().empty() && environment_.wholeness.incomplete() == 0;
+  if (!is_settled || store.own_lives().vector.entries().size() <= BootClosing::kEndedLivesListed)
+    return false;
+  if (planted(Plant::kLoneStoreWaitsToRetire)) return false;
+  list_named_boots();
+  RetiredBatch batch{.follows = retired().head()};
+  for (const Actor& boot : std::exchange(named_, {})) {
+    const bool is_listed = is_mark(boot) || retired().covers(retired().head(), boot);
+    if (!is_listed && boot != store.actor() && batch.boots.size() < RetiredBatch::kBootsMax)
+      batch.boots.push_back(boot);
+  }
+  if (batch.boots.size() <= BootClosing::kEndedLivesListed) return false;
+  if (!has_feature()) return true;
+  store.learn(std::move(batch));
+  add_mark_to_floors(retired().head(), outbox);
+  look_at_floors(outbox);
+  return false;
 }
 
 // ---- Reports

@@ -39,6 +39,9 @@ class BootRetirement {
   // records.
   void tick(Time now, const Blocking& blocking, const BootClosing::LastComplete& last_complete,
             MessageOutbox& outbox);
+  // Takes all three steps at once, if a batch is due. Call it only at the start of a sole member that has no
+  // peer address. Returns true if the ring first needs the feature retired-boots.
+  bool retire_alone(MessageOutbox& outbox);
   void on(const BootsEnded& ended, Time now);
   void on_committed(BatchNumber batch);
 
@@ -73,6 +76,7 @@ class BootRetirement {
   void report_ended(Time now, const BootClosing::LastComplete& last_complete, MessageOutbox& outbox);
   void append(Time now, MessageOutbox& outbox);
   void close(Time now, const BootClosing::LastComplete& last_complete, MessageOutbox& outbox);
+  void add_mark_to_floors(const Mark& mark, MessageOutbox& outbox);
   std::vector<Partition> owned_partitions() const;
   bool has_ended(const Actor& boot) const;
   bool has_feature() const;

@@ -101,7 +101,7 @@ Status check_same_site_and_host(const Member& member, const std::string& site, c
       "member ", member.name, " is in site ", member.site, " on host ", member.host_name(),
       ", but the joining node has the same name with ", has_other_site ? "--site " + site : "--host " + host,
       ". To replace that member, use its --site and --host, or leave both out. To add a "
-      "node, choose another name with --name (Options::name)"));
+      "node, choose another name with --name"));
 }
 
 bool is_labelled(const Member& member) { return member.site != kFirstSiteName || !member.host.empty(); }

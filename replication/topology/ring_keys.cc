@@ -110,8 +110,8 @@ Status check_applicant(const RingDescription& ring, const Applicant& applicant, 
   if (ring.has_cluster_secret()) {
     if (Status status = check_secret_is_proved(security, applicant); !status.ok()) return status;
   } else if (applicant.proved.name.empty() || applicant.token.id == 0) {
-    return forbidden(cat("this cluster uses TLS, so ", applicant.name, " needs a join token: ",
-                         kJoinTokenAdvice, ", and give it with --join-token-file (Options::join_token)"))
+    return forbidden(cat("this cluster uses TLS, so ", applicant.name,
+                         " needs a join token: ", kJoinTokenAdvice, ", and give it with --join-token-file"))
         .with_reason(StatusReason::kJoinToken);
   }
   const NodeKey* known = security.find_key(applicant.disk);

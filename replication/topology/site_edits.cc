@@ -44,7 +44,7 @@ Status no_such_site(const RingDescription& ring, std::string_view name) {
 Result<std::string> site_of_joiner(const RingDescription& ring, const std::string& given) {
   if (!given.empty()) return given;
   const std::vector<SiteLabel> sites = all_sites(ring);
-  const char* advice = ", so a node that joins must name its own with --site (Options::site)";
+  const char* advice = ", so a node that joins must name its own with --site";
   if (sites.size() > 1)
     return invalid_argument(cat("this cluster has the sites ", names_of_sites(ring), advice));
   // The nodes that a drafted plan adds are still listed as waiting.

@@ -106,6 +106,8 @@ std::optional<Identity> decode(std::string_view text) {
   return identity;
 }
 
+}  // namespace
+
 Result<Identity> read_identity(const Files& files, const fs::path& directory) {
   const fs::path path = directory / "IDENTITY";
   const auto contents = files.read(path);
@@ -116,8 +118,6 @@ Result<Identity> read_identity(const Files& files, const fs::path& directory) {
   return corruption(cat(path.string(), " is damaged; restore it, or move ", directory.string(),
                         " away and let the node join again empty"));
 }
-
-}  // namespace
 
 Result<std::unique_ptr<DataDirectory>> DataDirectory::open(const fs::path& directory, Files& files) {
   if (Status status = files.make_directory(directory); !status.ok()) return status;
@@ -138,6 +138,12 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(const fs::path& direc
 DataDirectory::DataDirectory(Files& files, fs::path path, std::unique_ptr<Files::Claim> claim,
                              Identity identity)
     : files_(files), path_(std::move(path)), claim_(std::move(claim)), identity_(std::move(identity)) {}
+
+Status DataDirectory::check_in_place() const {
+  if (claim_->holds()) return {};
+  return unavailable(cat(path_.string(), " or its file LOCK was deleted, moved or replaced while the store ",
+                         "was open; move it back, or restart the program"));
+}
 
 Status DataDirectory::write_identity(const Identity& identity) {
   const fs::path path = path_ / "IDENTITY";

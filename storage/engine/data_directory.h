@@ -6,6 +6,8 @@
 //     IDENTITY  node id, disk id, name, cluster id: made once
 //     DISPUTED  if not empty: a cluster that this node has not joined expects a member at its address
 //     LOCAL     where programs on this machine reach the node (runtime/local_node.h)
+//     SHARED    the options of the processes that share the store, and their locks (runtime/sharing_group.h)
+//     SOCKET    where those reach the node (runtime/local_socket.h)
 //     tls/      keys and certificates; beside it join.token and audit.log (docs/security.md)
 //     db/       RocksDB
 //     damaged/  the originals of damaged table files and logs of db/
@@ -38,6 +40,9 @@ struct Identity {
   friend bool operator==(const Identity&, const Identity&) = default;
 };
 
+// Reads IDENTITY without opening the directory. The node id is zero if there is no such file.
+Result<Identity> read_identity(const Files& files, const std::filesystem::path& directory);
+
 // Open for as long as it lives. Blocks; used before the loop starts.
 class DataDirectory {
  public:
@@ -52,6 +57,9 @@ class DataDirectory {
 
   // Not OK if the directory could not be closed to other users. The node can work nevertheless.
   const Status& privacy() const { return claim_->privacy; }
+
+  // Not OK if the path no longer leads to the directory that was opened. Any thread may call it.
+  Status check_in_place() const;
 
   bool has_identity() const { return static_cast<bool>(identity_.node); }
   const Identity& identity() const { return identity_; }

@@ -106,6 +106,8 @@ class Engine {
 
   virtual uint64_t disk_free_bytes() const = 0;
   virtual uint64_t disk_size_bytes() const = 0;
+  // Not OK if the engine's files are gone, so that nothing which it writes could be found again.
+  virtual Status check_files() const { return {}; }
 
   // Figures for `stats`, by name.
   virtual std::map<std::string, uint64_t> statistics() const = 0;

@@ -28,12 +28,15 @@ Status system_failure(std::string_view what, const fs::path& path) {
 // explicitly, and can claim the directory again before a new child has even run.
 class HeldLock final : public Files::Claim {
  public:
-  explicit HeldLock(FileDescriptor file) : file_(std::move(file)), close_on_fork_(file_.number()) {}
+  explicit HeldLock(const fs::path& path) : path_(path), file_(path, O_RDWR | O_CREAT) {}
   ~HeldLock() override { ::flock(file_.number(), LOCK_UN); }
 
+  const UninheritedFile& file() const { return file_; }
+  bool holds() const override { return has_name(file_.number(), path_); }
+
  private:
-  const FileDescriptor file_;
-  const CloseOnFork close_on_fork_;
+  const fs::path path_;
+  const UninheritedFile file_;
 };
 
 // Only the owner may change the mode, and a container's volume often belongs to root.
@@ -99,21 +102,22 @@ class SystemFiles final : public Files {
   // The lock goes with the descriptor, so with the process: a pid left behind by a dead one holds nothing.
   Result<std::unique_ptr<Claim>> claim(const Path& directory) override {
     const Path path = directory / "LOCK";
-    FileDescriptor file = FileDescriptor::open(path, O_RDWR | O_CREAT);
+    auto lock = std::make_unique<HeldLock>(path);
+    const UninheritedFile& file = lock->file();
     if (!file) return system_failure("opening", path);
     if (::flock(file.number(), LOCK_EX | LOCK_NB) != 0) {
       if (errno != EWOULDBLOCK) return system_failure("locking", path);
       return forbidden(cat(directory.string(), " is in use by process ", holder_of(path),
-                           "; stop it first, or choose another directory"));
+                           "; stop it first, or choose another directory. Programs can use one directory "
+                           "together if all of them open it with the option `shared`"));
     }
     const std::string pid = cat(::getpid(), "\n");
     // The pid only serves the message above, so a full disk must not fail the claim.
     const size_t written = write_fully(file.number(), pid) ? pid.size() : 0;
     if (::ftruncate(file.number(), static_cast<off_t>(written)) != 0 && written != 0)
       return system_failure("writing", path);
-    std::unique_ptr<Claim> lock = std::make_unique<HeldLock>(std::move(file));
     lock->privacy = close_to_others(directory);
-    return lock;
+    return std::unique_ptr<Claim>(std::move(lock));
   }
 
  private:
@@ -127,8 +131,8 @@ class SystemFiles final : public Files {
 }  // namespace
 
 Files& system_files() {
-  static SystemFiles files;
-  return files;
+  static auto* const files = new SystemFiles;  // The destructor of a global may still open a store.
+  return *files;
 }
 
 }  // namespace ringkv

@@ -25,6 +25,9 @@ class Files {
   struct Claim {
     virtual ~Claim() = default;
 
+    // False once the directory has been deleted, moved or replaced. Any thread may call it.
+    virtual bool holds() const { return true; }
+
     // Not OK if other users can still enter the directory.
     Status privacy;
   };

@@ -16,11 +16,13 @@
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 #include "storage/rocksdb/rocksdb_cursor.h"
 #include "storage/rocksdb/rocksdb_failed_open.h"
+#include "storage/rocksdb/rocksdb_file_mark.h"
 #include "storage/rocksdb/rocksdb_log.h"
 #include "storage/rocksdb/rocksdb_log_recovery.h"
 #include "storage/rocksdb/rocksdb_lost_log.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_set_aside.h"
+#include "storage/rocksdb/rocksdb_threads.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
 #include "storage/rocksdb/rocksdb_versions.h"
 #include "storage/rocksdb/rocksdb_write_guard.h"
@@ -173,6 +175,10 @@ class RocksdbEngine final : public Engine {
   uint64_t disk_free_bytes() const override { return space().available; }
   uint64_t disk_size_bytes() const override { return space().capacity; }
 
+  Status check_files() const override {
+    return directory_.is_displaced() ? unavailable(directory_.complaint()) : Status();
+  }
+
   std::map<std::string, uint64_t> statistics() const override {
     using Properties = rocksdb::DB::Properties;
     static const std::pair<const char*, const std::string&> kSums[] = {
@@ -294,6 +300,7 @@ class RocksdbEngine final : public Engine {
   }
 
   const std::filesystem::path path_;
+  const FileMark directory_{path_};
   const bool is_in_memory_;
   const std::shared_ptr<rocksdb::Env> env_;  // must outlive the database
   const std::shared_ptr<rocksdb::Cache> block_cache_;
@@ -323,28 +330,25 @@ Status check_presence(const RocksdbOptions& options) {
   std::error_code error;
   if (std::filesystem::exists(options.path / "CURRENT", error)) return {};
   bool remains = !options.may_create;
-  for (const auto& entry : std::filesystem::directory_iterator(options.path, error)) {
-    const std::string extension = entry.path().extension().string();
+  for (std::filesystem::directory_iterator entry(options.path, error), end; entry != end;
+       entry.increment(error)) {
+    const std::string extension = entry->path().extension().string();
     remains = remains || extension == ".sst" || extension == ".log";
   }
+  if (error && error != std::errc::no_such_file_or_directory)
+    return unavailable(cat("listing ", options.path.string(), ": ", error.message()));
   if (!remains) return {};
   return corruption(cat("opening ", options.path.string(),
                         ": its CURRENT file is gone, and with it the data: restore ",
                         options.path.parent_path().string(), " from a copy, or move it away to start empty"));
 }
 
-// Nobody could read a text log in memory, and writing it would slow the open down.
-class SilentRocksdbLogger final : public rocksdb::Logger {
- public:
-  void Logv(const char*, va_list) override {}
-  void Logv(rocksdb::InfoLogLevel, const char*, va_list) override {}
-};
-
 // Files in memory are never damaged, so nothing is checked or set aside.
 Result<OpenedEngine> open_in_memory_env(const RocksdbOptions& options) {
   const std::shared_ptr<rocksdb::Env> env = guard_writes(*options.memory_env);
   RocksdbTuning tuning = tune_rocksdb(*env, options);
   tuning.database.info_log = std::make_shared<SilentRocksdbLogger>();
+  if (Status status = start_rocksdb_threads(tuning.database); !status.ok()) return status;
   OpenDatabase open;
   const rocksdb::Status status =
       open_database(options, tuning, rocksdb::WALRecoveryMode::kAbsoluteConsistency, open);
@@ -362,8 +366,9 @@ std::shared_ptr<rocksdb::Env> new_rocksdb_memory_env() {
 Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
   if (Status status = check_presence(options); !status.ok()) return status;
   if (Status status = check_manifest(env, options.path); !status.ok()) return status;
-  const std::shared_ptr<rocksdb::Env> guarded_env = guard_writes(env);
+  const std::shared_ptr<rocksdb::Env> guarded_env = guard_writes(env, options.path);
   const RocksdbTuning tuning = tune_rocksdb(*guarded_env, options);
+  if (Status status = start_rocksdb_threads(tuning.database); !status.ok()) return status;
   const LostLog lost_log(env, options.path);
   LogRecovery logs(env, options, tuning, lost_log);
   if (Status status = logs.prepare(); !status.ok()) return status;

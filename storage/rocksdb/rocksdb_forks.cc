@@ -14,6 +14,7 @@
 namespace ringkv {
 namespace {
 
+std::atomic<bool> is_claimed = false;
 std::atomic<int> engines_opening = 0;
 std::atomic<bool> has_opened_an_engine = false;
 
@@ -45,7 +46,13 @@ void guard_exit() { CHECK(::on_exit(end_if_forked_child, nullptr) == 0); }
 }  // namespace
 
 Status claim_rocksdb_for_this_process() {
-  if (!rocksdb_process().is_inherited()) return {};
+  (void)rocksdb_process();
+  is_claimed = true;
+  return check_may_use_rocksdb();
+}
+
+Status check_may_use_rocksdb() {
+  if (!is_claimed || !rocksdb_process().is_inherited()) return {};
   return forbidden(
       "this process was created by fork() from one that had opened a Db, and the storage engine's threads "
       "did "

@@ -10,8 +10,9 @@
 
 namespace ringkv {
 
-// Returns FORBIDDEN if this process descends, by fork() alone, from one that had used RocksDB. Otherwise it
-// notes that this process uses RocksDB from now on.
+// Returns FORBIDDEN if this process descends, by fork() alone, from one that had used RocksDB.
+Status check_may_use_rocksdb();
+// After that check, it notes that this process uses RocksDB from now on.
 Status claim_rocksdb_for_this_process();
 
 // Like open_rocksdb(), after a successful claim. From then on, exit() in a child of this process flushes the

@@ -11,6 +11,7 @@
 #include "storage/rocksdb/rocksdb_log.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -317,7 +318,10 @@ bool is_cut_log(rocksdb::Env& env, const JudgedLogs::Log& log) {
 
 Status check_manifest(rocksdb::Env& env, const fs::path& directory) {
   std::string name;
-  if (!std::getline(std::ifstream(directory / "CURRENT"), name)) return {};
+  std::ifstream current(directory / "CURRENT");
+  if (!current && (errno == EMFILE || errno == ENFILE))
+    return unavailable(cat("opening ", (directory / "CURRENT").string(), ": too many open files"));
+  if (!std::getline(current, name)) return {};
   std::error_code error;
   if (!fs::is_regular_file(directory / name, error)) return {};
   const Result<ScannedLog> manifest = scan_log(env, directory / name);

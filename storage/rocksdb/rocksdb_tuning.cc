@@ -98,7 +98,7 @@ rocksdb::DBOptions database_options(rocksdb::Env& env, const RocksdbSizes& sizes
   // With atomic_flush, two flushes at once can hang RocksDB 7.8 after one has failed (its issue 11872).
   database.max_background_flushes = 1;
   database.max_background_compactions = sizes.compaction_threads;
-  database.max_subcompactions = static_cast<uint32_t>(database.max_background_compactions);
+  database.max_subcompactions = 1;  // Each would start a thread, and a failure of that would end the process.
   database.allow_concurrent_memtable_write = false;  // Only the commit thread writes.
   database.listeners = {std::make_shared<GivingWay>(), std::make_shared<NoResuming>()};
   database.max_open_files = sizes.open_files;

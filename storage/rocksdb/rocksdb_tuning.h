@@ -38,4 +38,11 @@ Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& 
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options);
 
+// Nobody could read a text log in memory, and writing it would slow the open down.
+class SilentRocksdbLogger final : public rocksdb::Logger {
+ public:
+  void Logv(const char*, va_list) override {}
+  void Logv(rocksdb::InfoLogLevel, const char*, va_list) override {}
+};
+
 }  // namespace ringkv

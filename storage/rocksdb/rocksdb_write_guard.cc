@@ -11,6 +11,8 @@
 #include <string>
 #include <utility>
 
+#include "storage/rocksdb/rocksdb_file_mark.h"
+
 namespace ringkv {
 namespace {
 
@@ -47,10 +49,28 @@ class BestEffortFile final : public rocksdb::FSWritableFile {
   const std::unique_ptr<rocksdb::FSWritableFile> file_;
 };
 
+// Stands for a file that could not be created.
+class FailingFile final : public rocksdb::FSWritableFile {
+ public:
+  explicit FailingFile(IOStatus failure) : failure_(std::move(failure)) {}
+
+  using FSWritableFile::Append;
+  IOStatus Append(const rocksdb::Slice&, const IOOptions&, IODebugContext*) override { return failure_; }
+  IOStatus Close(const IOOptions&, IODebugContext*) override { return {}; }
+  IOStatus Flush(const IOOptions&, IODebugContext*) override { return {}; }
+  IOStatus Sync(const IOOptions&, IODebugContext*) override { return {}; }
+  bool IsSyncThreadSafe() const override { return true; }
+  uint64_t GetFileSize(const IOOptions&, IODebugContext*) override { return 0; }
+
+ private:
+  const IOStatus failure_;
+};
+
 // What all write-ahead logs of a database share. Any thread may call it.
 class WriteAheadLogs {
  public:
   uint64_t add() { return ++count_; }
+  bool is_empty() const { return count_ == 0; }
   bool is_current(uint64_t ordinal) const { return ordinal == count_; }
 
   void on_sync_failed(const IOStatus& status) {
@@ -70,8 +90,11 @@ class WriteAheadLogs {
 
 class WriteAheadLogFile final : public rocksdb::FSWritableFileOwnerWrapper {
  public:
-  WriteAheadLogFile(std::unique_ptr<rocksdb::FSWritableFile> file, WriteAheadLogs& logs)
-      : FSWritableFileOwnerWrapper(std::move(file)), logs_(logs), ordinal_(logs.add()) {}
+  WriteAheadLogFile(std::unique_ptr<rocksdb::FSWritableFile> file, std::string name, WriteAheadLogs& logs)
+      : FSWritableFileOwnerWrapper(std::move(file)),
+        mark_(std::move(name)),
+        logs_(logs),
+        ordinal_(logs.add()) {}
 
   using FSWritableFileOwnerWrapper::Append;
   IOStatus Append(const rocksdb::Slice& data, const IOOptions& options, IODebugContext* context) override {
@@ -92,16 +115,20 @@ class WriteAheadLogFile final : public rocksdb::FSWritableFileOwnerWrapper {
   // A synced write syncs the current log last, so it still fails if the sync of a closed log has.
   IOStatus after_sync(const IOStatus& status) {
     if (!status.ok()) logs_.on_sync_failed(status);
-    return logs_.is_current(ordinal_) ? logs_.sync_failure() : IOStatus();
+    if (!logs_.is_current(ordinal_)) return {};
+    if (mark_.is_displaced()) logs_.on_sync_failed(IOStatus::IOError(mark_.complaint()));
+    return logs_.sync_failure();
   }
 
+  const FileMark mark_;
   WriteAheadLogs& logs_;
   const uint64_t ordinal_;
 };
 
 class WriteGuard final : public rocksdb::FileSystemWrapper {
  public:
-  using FileSystemWrapper::FileSystemWrapper;
+  WriteGuard(const std::shared_ptr<rocksdb::FileSystem>& files, std::string directory)
+      : FileSystemWrapper(files), directory_(std::move(directory)) {}
   const char* Name() const override { return "WriteGuard"; }
 
   // The base class creates the logger's file through NewWritableFile below. The wrapper would bypass that.
@@ -120,24 +147,49 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
     // full disk, that takes the last free space from the write-ahead log.
     rocksdb::FileOptions guarded = options;
     if (path.extension() == ".sst") guarded.allow_fallocate = false;
-    const IOStatus status = target()->NewWritableFile(name, guarded, file, context);
+    IOStatus status = check_directory();
+    if (status.ok()) status = target()->NewWritableFile(name, guarded, file, context);
     if (path.filename() == "LOG") {
       *file = std::make_unique<BestEffortFile>(status.ok() ? std::move(*file) : nullptr);
       return {};
     }
-    if (status.ok() && path.extension() == ".log")
-      *file = std::make_unique<WriteAheadLogFile>(std::move(*file), logs_);
-    return status;
+    // While it opens the database, RocksDB handles the error.
+    if (path.extension() != ".log" || (!status.ok() && logs_.is_empty())) return status;
+    if (!status.ok()) {
+      lacks_current_log_ = true;
+      *file = std::make_unique<FailingFile>(status);
+    }
+    *file = std::make_unique<WriteAheadLogFile>(std::move(*file), name, logs_);
+    return {};
+  }
+
+  IOStatus DeleteFile(const std::string& name, const IOOptions& options, IODebugContext* context) override {
+    // The next open would take a database without any log for one that has lost it.
+    if (lacks_current_log_ && name.ends_with(".log")) return {};
+    const IOStatus status = check_directory();
+    return status.ok() ? target()->DeleteFile(name, options, context) : status;
+  }
+
+  IOStatus RenameFile(const std::string& from, const std::string& to, const IOOptions& options,
+                      IODebugContext* context) override {
+    const IOStatus status = check_directory();
+    return status.ok() ? target()->RenameFile(from, to, options, context) : status;
   }
 
  private:
+  IOStatus check_directory() const {
+    return directory_.is_displaced() ? IOStatus::IOError(directory_.complaint()) : IOStatus();
+  }
+
+  const FileMark directory_;
   WriteAheadLogs logs_;
+  std::atomic<bool> lacks_current_log_ = false;
 };
 
 }  // namespace
 
-std::shared_ptr<rocksdb::Env> guard_writes(rocksdb::Env& env) {
-  return rocksdb::NewCompositeEnv(std::make_shared<WriteGuard>(env.GetFileSystem()));
+std::shared_ptr<rocksdb::Env> guard_writes(rocksdb::Env& env, const std::string& directory) {
+  return rocksdb::NewCompositeEnv(std::make_shared<WriteGuard>(env.GetFileSystem(), directory));
 }
 
 }  // namespace ringkv

@@ -105,6 +105,7 @@ Subject open_subject(const std::string& name, const std::string& path) {
   if (name == "RocksDB") return rocksdb_subject(path);
   if (name == "SQLite") return sqlite_subject(path);
   if (name == "in_memory") return ringkv_subject({.in_memory = true});
+  if (name == "shared") return ringkv_subject({.data_directory = path, .shared = true});
   require(name == "ringkv" || name == "inline_writes", "there is no such store");
   return ringkv_subject({.data_directory = path, .inline_writes = name == "inline_writes"});
 }
@@ -179,6 +180,6 @@ int main(int argc, char** argv) {
   const std::string mode = argc == 4 ? argv[1] : "";
   ringkv::require(
       mode == "times" || mode == "idle",
-      "usage: embedded_bench times|idle ringkv|inline_writes|in_memory|RocksDB|SQLite EMPTY_FOLDER");
+      "usage: embedded_bench times|idle ringkv|inline_writes|in_memory|shared|RocksDB|SQLite EMPTY_FOLDER");
   (mode == "times" ? ringkv::measure_times : ringkv::measure_idle)(argv[2], argv[3]);
 }

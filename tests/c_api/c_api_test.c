@@ -862,6 +862,37 @@ static void test_a_reopened_peer_has_its_data_and_logs_to_a_queue(const char* di
   ringkv_store_free(peer);
 }
 
+static void test_a_shared_store_is_backed_up_and_restored(const char* folder) {
+  char directory[64];
+  char backups[64];
+  snprintf(directory, sizeof directory, "%s/shared", folder);
+  snprintf(backups, sizeof backups, "%s/backups", folder);
+  ringkv_store_t* first = NULL;
+  ringkv_store_t* second = NULL;
+  FAILS(ringkv_open(directory, NULL, &first, &error), RINGKV_INVALID_ARGUMENT, "Use ringkv_options_set_bootstrap to");
+  ringkv_options_t* options = ringkv_options_create();
+  ringkv_options_set_shared(options, 1);
+  OK(ringkv_open(directory, options, &first, &error));
+  OK(ringkv_open(directory, options, &second, &error));
+  ringkv_options_free(options);
+  OK(ringkv_put(first, NULL, BYTES("k"), BYTES("v"), NULL, &error));
+  ringkv_report_t* report = NULL;
+  OK(ringkv_create_backup(second, NULL, backups, &report, &error));
+  REQUIRE(strstr(ringkv_report_json(report), ringkv_report_id(report)) && ringkv_report_warning_count(report) == 0);
+  ringkv_report_free(report);
+  ringkv_store_free(first);
+
+  OK(ringkv_put(second, NULL, BYTES("k"), BYTES("changed"), NULL, &error));
+  FAILS(ringkv_restore_backup(second, NULL, backups, NULL, &error), RINGKV_INVALID_ARGUMENT,
+        "ringkv_restore_options_set_mode");
+  ringkv_restore_options_t* restore = ringkv_restore_options_create();
+  ringkv_restore_options_set_mode(restore, RINGKV_RESTORE_EXACT);
+  OK(ringkv_restore_backup(second, restore, backups, NULL, &error));
+  ringkv_restore_options_free(restore);
+  REQUIRE(holds_only(second, BYTES("k"), BYTES("v")));
+  ringkv_store_free(second);
+}
+
 static int remove_entry(const char* path, const struct stat* status, int kind, struct FTW* walk) {
   (void)status;
   (void)kind;
@@ -878,6 +909,7 @@ int main(void) {
   REQUIRE(mkdtemp(directory) != NULL);
   test_a_peer_and_its_client(directory);
   test_a_reopened_peer_has_its_data_and_logs_to_a_queue(directory);
+  test_a_shared_store_is_backed_up_and_restored(directory);
   REQUIRE(nftw(directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS) == 0);
   printf("the C API of ringkv %s works\n", ringkv_version());
   return 0;

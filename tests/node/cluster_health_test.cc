@@ -47,6 +47,16 @@ TEST_F(JudgeHealth, AClusterWithoutProblemsHasNoWarnings) {
   EXPECT_TRUE(health().warnings.empty());
 }
 
+TEST_F(JudgeHealth, SeveralMembersWithOneCopyAreAWarning) {
+  ring_.replicas = 1;
+  make_members(2);
+  EXPECT_TRUE(health().healthy);
+  EXPECT_EQ(
+      health().warnings,
+      std::vector<std::string>{"each key has only one copy, so the loss of any of the 2 members loses keys; "
+                               "run `kvctl plan replicas 2` and `kvctl plan commit`"});
+}
+
 TEST_F(JudgeHealth, UnusedLabelsOfRunningMembersAreAFewWarnings) {
   make_members(3);
   for (MemberCondition& condition : conditions_)

@@ -65,11 +65,12 @@ TEST(Db, WrongOptionsAreRefusedByName) {
     return db.status().to_string();
   };
   EXPECT_NE(refused([](Options& o) { o.data_directory = ""; }).find("data directory"), std::string::npos);
-  EXPECT_NE(refused([](Options& o) { o.bootstrap = false; }).find("--bootstrap"), std::string::npos);
+  EXPECT_NE(refused([](Options& o) { o.bootstrap = false; }).find("Use Options::bootstrap to"),
+            std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.partitions = 1000; }).find("power of two"), std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.weight = 0; }).find("weight"), std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.name = "no spaces"; }).find("name"), std::string::npos);
-  EXPECT_NE(refused([](Options& o) { o.memory_bytes = 1; }).find("--memory (Options::memory_bytes)"),
+  EXPECT_NE(refused([](Options& o) { o.memory_bytes = 1; }).find(": Options::memory_bytes must"),
             std::string::npos);
   EXPECT_NE(refused([](Options& o) { o.client_address = "127.0.0.1"; }).find("127.0.0.1"), std::string::npos);
 }
@@ -97,7 +98,7 @@ TEST(Db, AnotherLabelThanTheRingsIsRefusedNamingBoth) {
   ASSERT_FALSE(rack.ok());
   EXPECT_EQ(rack.status().code(), StatusCode::kInvalidArgument);
   EXPECT_NE(rack.status().message().find("rack a"), std::string::npos) << rack.status().message();
-  EXPECT_NE(rack.status().message().find("--rack b"), std::string::npos) << rack.status().message();
+  EXPECT_NE(rack.status().message().find("Options::rack b"), std::string::npos) << rack.status().message();
   options.rack.reset();
   options.weight = 1;
   EXPECT_EQ(Db::open(options).status().code(), StatusCode::kInvalidArgument);

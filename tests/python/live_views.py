@@ -1,4 +1,4 @@
-"""The FastAPI application of web_test.py. It connects to $RINGKV_NODE, or else runs a peer."""
+"""The FastAPI application of web_test.py. With $SHARED, its workers share their store."""
 import contextlib
 import os
 import pathlib
@@ -11,11 +11,10 @@ import ringkv.aio
 
 @contextlib.asynccontextmanager
 async def lifespan(app):
-    node = os.environ.get("RINGKV_NODE")
-    opening = ringkv.aio.connect(node) if node else ringkv.aio.open("data", bootstrap=True, replicas=1,
-                                                                    client_address="127.0.0.1:0")
+    opening = ringkv.aio.open("data", bootstrap=True, replicas=1, client_address="127.0.0.1:0",
+                              shared=bool(os.environ["SHARED"]))
     async with await opening as app.state.db:
-        app.state.node = node or app.state.db.client_address
+        app.state.node = app.state.db.client_address
         pathlib.Path(f"{os.getpid()}.ready").touch()
         yield
 

@@ -20,8 +20,8 @@ ROOT = TESTS.parent
 LIBRARY = pathlib.Path(os.environ.setdefault("RINGKV_LIBRARY", str(BIN.resolve().parent / "lib/libringkv.so.0")))
 import ringkv  # noqa: E402
 
-__all__ = ["LIBRARY", "LONG", "ROOT", "WAIT_S", "Cluster", "Node", "Relay", "TestCase", "code_blocks", "free_ports",
-           "ringkv", "wait_until", "waits_at"]
+__all__ = ["BIN", "LIBRARY", "LONG", "ROOT", "WAIT_S", "Cluster", "Node", "Relay", "TestCase", "code_blocks",
+           "free_ports", "kvctl", "ringkv", "wait_until", "waits_at"]
 
 
 def waits_at(address):
@@ -49,6 +49,15 @@ class TestCase(unittest.TestCase):
         """Runs a program in the test's folder."""
         environment = {**os.environ, "PYTHONPATH": str(ROOT / "python"), **variables}
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=WAIT_S)
+
+    def start_script(self, script, *words, **options):
+        """Starts a Python program in the test's folder, with pipes. It is killed when the test ends."""
+        process = self.resources.enter_context(subprocess.Popen(
+            [sys.executable, "-u", "-W", "ignore::DeprecationWarning", "-c", textwrap.dedent(script), *words],
+            cwd=self.folder, env={**os.environ, "PYTHONPATH": str(ROOT / "python")}, stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE, text=True, **options))
+        self.resources.callback(process.kill)
+        return process
 
     def assert_script_prints(self, script, expected):
         answer = self.run_program(sys.executable, "-W", "ignore::DeprecationWarning", "-c", textwrap.dedent(script))

@@ -21,7 +21,8 @@ void add_login_flags(CLI::App& app, LoginFlags& target) {
            "Log in with the API token in this file (default: the token in $RINGKV_TOKEN, or else the file "
            "$RINGKV_TOKEN_FILE)");
   add_path("--data", target.data,
-           "Talk to the node that runs in this data directory, and log in as admin with its key")
+           "Talk to the node that runs in this data directory as admin, through the socket of a shared store "
+           "or else the client port")
       ->type_name("DIR");
 }
 

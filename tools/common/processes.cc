@@ -97,17 +97,16 @@ ChildProcess::~ChildProcess() {
 }
 
 bool ChildProcess::running() {
-  if (pid_ < 0 || ::waitpid(pid_, nullptr, WNOHANG) == 0) return pid_ >= 0;
+  if (pid_ < 0 || ::waitpid(pid_, &wait_status_, WNOHANG) == 0) return pid_ >= 0;
   pid_ = -1;
   return false;
 }
 
 int ChildProcess::wait() {
-  int status = 0;
-  while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+  while (pid_ >= 0 && ::waitpid(pid_, &wait_status_, 0) < 0 && errno == EINTR) {
   }
   pid_ = -1;
-  return exit_code_of(status);
+  return exit_code_of(wait_status_);
 }
 
 Status wait_for_port(ChildProcess& child, uint16_t port) {

@@ -43,7 +43,7 @@ class ChildProcess {
   pid_t pid() const { return pid_; }
   // False: it has ended.
   bool running();
-  // Its exit code, once it has ended by itself; 128 and the signal otherwise.
+  // Its exit code, once it has ended by itself; 128 and the signal otherwise. It may have ended already.
   int wait();
 
  private:
@@ -53,6 +53,7 @@ class ChildProcess {
 
   pid_t pid_;
   std::filesystem::path output_;
+  int wait_status_ = 0;
 };
 
 // Returns when it listens on 127.0.0.1. UNAVAILABLE shows the last of what it printed.

@@ -200,7 +200,7 @@ embedded_target() {
 }
 
 step_embedded() {
-  local store round pid idle=() stores=(ringkv inline_writes in_memory RocksDB SQLite)
+  local store round pid idle=() stores=(ringkv inline_writes in_memory shared RocksDB SQLite)
   [ -x "$bin/embedded_bench" ] || refuse "$bin has no embedded_bench; run tools/install-packages benchmarks, and build that target"
   for ((round = 0; round < rounds; ++round)); do
     for store in "${stores[@]}"; do measure_embedded times "$store"; done
@@ -210,8 +210,8 @@ step_embedded() {
     idle+=($!)
   done
   for pid in "${idle[@]}"; do wait "$pid"; done
-  echo "| | ringkv | with \`inline_writes\` | \`in_memory\` | RocksDB | SQLite |"
-  echo "|---|---|---|---|---|---|"
+  echo "| | ringkv | with \`inline_writes\` | \`in_memory\` | \`shared\` | RocksDB | SQLite |"
+  echo "|---|---|---|---|---|---|---|"
   embedded_row open '%.1f ms' "Opening a new store"
   embedded_row another '%.1f ms' "Opening and closing another"
   embedded_row put '%.1f µs' "Buffered put"

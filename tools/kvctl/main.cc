@@ -2,6 +2,7 @@
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/ending_signals.h"
 #include "tools/kvctl/flags/flags.h"
+#include "tools/kvctl/opened_store.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
@@ -55,6 +56,10 @@ int run_verb(const Invocation& invocation, const OneVerb& verb) {
 int run(const Invocation& invocation) {
   if (const auto* load = std::get_if<LoadVerb>(&invocation.verb); load != nullptr && load->dry_run)
     return run_dry(*load);
+  const Target& target = invocation.target;
+  const Result<std::optional<ChildProcess>> node =
+      target.opens_store ? open_stopped_store(target.login.data_directory) : std::optional<ChildProcess>();
+  if (!node.ok()) return report_unconnected(invocation.verb, node.status());
   return std::visit([&invocation](const auto& verb) { return run_verb(invocation, verb); }, invocation.verb);
 }
 

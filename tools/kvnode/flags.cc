@@ -29,7 +29,7 @@ void add_setting(CLI::App& app, const Setting& setting, GivenSettings& given) {
 std::vector<HelpGroup> setting_groups() {
   return {{"Basics",
            {"--dev", "--in-memory", "--data", "--name", "--rack", "--site", "--host", "--weight",
-            "--keep-labels", "--config", "--print-config"}},
+            "--keep-labels", "--config", "--print-config", "--offline"}},
           {"Network",
            {"--peer", "--client", "--http", "--http-host", "--http-idle-timeout", "--resp",
             "--resp-cross-key", "--resp-strict-select", "--advertise-peer", "--advertise-client",
@@ -129,6 +129,11 @@ std::variant<NodeFlags, int> parse_node_flags(int argc, const char* const* argv)
       ->type_name("FILE")
       ->envname("RINGKV_CONFIG");
   app.add_flag("--print-config", flags.print_config, "Print the effective settings as TOML, and exit");
+  app.add_flag("--offline", flags.offline,
+               "Serve a stopped lone store only to kvctl, as `kvctl --open` does\n"
+               "The node listens only on the socket in --data, and creates no store. It runs as the store's "
+               "user, and ends with its parent process. It ignores all settings but those of TLS files, "
+               "--memory and --log.");
   if (words.size() == 3 && (words[1] == "--help" || words[1] == "-h"))
     return print_setting_help(app, words[2]);
   if (const auto exit_code = parse(app, argc, argv, {.groups = setting_groups()})) return *exit_code;

@@ -11,6 +11,7 @@ struct NodeFlags {
   GivenSettings given;  // by flags alone
   std::string config;   // also from RINGKV_CONFIG
   bool print_config = false;
+  bool offline = false;
 };
 
 // An exit code when there is nothing to do any more.

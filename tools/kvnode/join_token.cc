@@ -1,23 +1,14 @@
 #include "tools/kvnode/join_token.h"
 
 #include <cstdlib>
-#include <filesystem>
-#include <fstream>
 
+#include "tools/kvnode/offline.h"
 #include "tools/kvnode/text_file.h"
 
 namespace ringkv::tools {
 namespace {
 
 constexpr size_t kJoinTokenFileBytesMax = 4096;
-
-bool has_joined(const std::filesystem::path& directory) {
-  std::ifstream identity(directory / "IDENTITY");
-  for (std::string line; std::getline(identity, line);) {
-    if (line == "founded yes") return true;
-  }
-  return false;
-}
 
 std::string without_white_space(const std::string& text) {
   constexpr const char* kWhiteSpace = " \t\r\n";
@@ -28,7 +19,7 @@ std::string without_white_space(const std::string& text) {
 }  // namespace
 
 Result<GivenJoinToken> read_join_token(const Settings& settings) {
-  if (has_joined(settings.options.data_directory)) return GivenJoinToken();
+  if (holds_store(settings.options.data_directory)) return GivenJoinToken();
   const char* variable = std::getenv(kJoinTokenVariable);
   const GivenJoinToken from_variable{without_white_space(variable == nullptr ? "" : variable),
                                      kJoinTokenVariable};

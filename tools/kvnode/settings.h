@@ -23,6 +23,7 @@ struct Settings {
   bool http_is_optional = false;  // Only --dev asked for the HTTP port, so the node may start without it.
   bool resp_is_optional = false;  // The same holds for the Redis port.
   std::string join_token_file;
+  bool offline = false;
 };
 
 struct Setting {

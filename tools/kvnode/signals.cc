@@ -18,7 +18,8 @@ constexpr int kEndOfThread = SIGUSR1;
 sigset_t taken() {
   sigset_t set;
   sigemptyset(&set);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGALRM, kEndOfThread}) sigaddset(&set, signal);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGALRM, Signals::kEndOnce, kEndOfThread})
+    sigaddset(&set, signal);
   return set;
 }
 
@@ -84,6 +85,7 @@ void Signals::on_end_signal(int signal) {
       changed_.notify_all();
       return;
     case Stage::kEnding:
+      if (signal == kEndOnce) return;
       if (signal == SIGALRM && has_room_on_standard_error())
         std::fputs("kvnode: some requests did not finish in time; exiting without waiting for them\n",
                    stderr);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <csignal>
 #include <functional>
 #include <mutex>
 #include <thread>
@@ -11,8 +12,11 @@ namespace ringkv::tools {
 // SIGTERM or SIGINT before serve(): the process ends with 0, for nothing was accepted yet. The first one
 // after it makes wait_for_end() return; from then on there are 29 seconds and no second signal: either ends
 // the process. SIGHUP calls `hang_up`; SIGUSR1 does nothing.
+// kEndOnce is like SIGTERM, but a second one does nothing.
 class Signals {
  public:
+  static constexpr int kEndOnce = SIGPWR;
+
   // Before any other thread is started: they inherit the blocked signals.
   explicit Signals(std::function<void()> hang_up);
   ~Signals();

@@ -199,6 +199,7 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_knows_consistent_buckets(scan.exported->knows_consistent_buckets);
   range.set_cut(scan.exported->cut);
   range.set_keeper(scan.exported->keeper);
+  range.set_salvage(scan.exported->salvage);
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
@@ -213,7 +214,7 @@ ClientScan body_from(const wire::Scan& message) {
     const wire::ExportRange& range = message.exported();
     scan.exported = ExportRange{range.first_token(),   range.last_token(), range.all_acknowledged(),
                                 range.allow_ordered(), range.first_key(),  range.knows_consistent_buckets(),
-                                range.cut(),           range.keeper()};
+                                range.cut(),           range.keeper(),     range.salvage()};
   }
   scan.from = message.from();
   scan.until = message.until();

@@ -12,8 +12,8 @@ namespace ringkv {
 // FORBIDDEN, and why.
 Status inherited_store_error();
 
-// Calls back with that error on this thread. The outcome of a repeated write stays unknown.
-void refuse_inherited_call(const Store& store, const ClientRequest& request,
-                           std::function<void(ClientReply)> done);
+// Calls back with `why` on this thread. The outcome of a repeated write stays unknown.
+void refuse_call(const Store& store, const ClientRequest& request, Status why,
+                 std::function<void(ClientReply)> done);
 
 }  // namespace ringkv

@@ -19,7 +19,7 @@ ClientRequest export_request(const ExportOptions& options) {
   return {ClientScan{options.bucket, options.prefix, options.after, options.limit, options.values,
                      ExportRange{options.first_token, options.last_token, options.all_acknowledged,
                                  options.allow_ordered, options.first_key, true, options.cut.number,
-                                 options.cut.keeper}},
+                                 options.cut.keeper, options.salvage}},
           timeout_from(options.timeout)};
 }
 

@@ -283,7 +283,6 @@ class RestoreRun {
 Status verify_and_restore(Store& store, const std::string& path, const std::optional<std::string>& since,
                           const RestoreOptions& options, RestoreReport& report) {
   if (Status status = check_restore_options(options); !status.ok()) return status;
-  if (Status status = check_local_path(options.progress_directory); !status.ok()) return status;
   const Result<Directory> directory = Directory::open(path, Directory::Access::kRead);
   if (!directory.ok()) return directory.status();
   if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;
@@ -334,8 +333,11 @@ std::string_view name_of(RestoreMode mode) {
 }
 
 RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options) {
-  RestoreReport report;
-  report.status = backup::verify_and_restore(store, directory, std::nullopt, options, report);
+  RestoreReport report{.status = check_local_path(options.progress_directory)};
+  if (!report.status.ok()) return report;
+  RestoreOptions resolved = options;
+  resolved.progress_directory = absolute_path(options.progress_directory);
+  report.status = backup::verify_and_restore(store, directory, std::nullopt, resolved, report);
   return report;
 }
 

@@ -41,7 +41,7 @@ Status BrowserGuard::check_host_names(const std::vector<std::string>& hosts) {
     if (host.size() > kNameBytesMax ||
         !consists_of(lower_case(host), "abcdefghijklmnopqrstuvwxyz0123456789._-")) {
       return invalid_argument(
-          cat("--http-host (Options::http_hosts): ", display_key(host),
+          cat("--http-host: ", display_key(host),
               " isn't a host name like kv.example.com, without a scheme, port or wildcard"));
     }
   }

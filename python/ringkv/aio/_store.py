@@ -6,11 +6,13 @@ import functools
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
-from .. import _opening
-from .._arguments import Bytes, Durability, Duration, Key, Scope, key_of, options_of, signed_of
+from .. import _backups, _opening
+from .._arguments import (Bytes, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, key_of, options_of,
+                          signed_of)
+from .._backups import Backup, Restore
 from .._errors import Error
 from .._indexes import IndexValue
-from .._library import call, lib
+from .._library import Handle, call, lib
 from .._results import GetResult, Receipt, ScanEntry
 from .._scans import ScanRequest, bound_of
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
@@ -137,6 +139,27 @@ class Store(Requests, Addresses):
 
     async def wait_until_hints_drained(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
         await self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
+
+    async def create_backup(self, directory: Path, *, bucket: str | None = None, full: bool = False,
+                            strict: bool = False, moment: Moment = "prefer", keep: int | None = None,
+                            bytes_per_second: int | None = None) -> Backup:
+        options = options_of("backup_options", bucket=bucket, full=full, strict=strict, moment=moment, keep=keep,
+                             bytes_per_second=bytes_per_second)
+        return await self._long_call(_backups.create_backup, options, directory)
+
+    async def restore_backup(self, directory: Path, *, id: str | None = None, mode: RestoreMode = "empty",
+                             bucket: str | None = None, into: str | None = None, prefix: Key | None = None,
+                             shift_expiry: bool = False, dry_run: bool = False,
+                             bytes_per_second: int | None = None) -> Restore:
+        options = options_of("restore_options", id=id, mode=mode, bucket=bucket, into=into, prefix=prefix,
+                             shift_expiry=shift_expiry, dry_run=dry_run, bytes_per_second=bytes_per_second)
+        return await self._long_call(_backups.restore_backup, options, directory)
+
+    async def _long_call(self, function: Callable[[Handle, Handle, Path], T], options: Handle, directory: Path) -> T:
+        try:
+            return await asyncio.to_thread(function, self._handle, options, directory)
+        finally:
+            _backups.cancel(options)
 
     async def _wait(self, function: Callable[..., int], **values: object) -> None:
         options = options_of("wait_options", **values)

@@ -40,6 +40,8 @@ Status check_export(const ClientScan& scan, const ExportRange& range, const Buck
         cat("bucket ", display_key(bucket.name),
             " is consistent, and this client can't back it up: upgrade kvctl to 0.3.0 or later"));
   }
+  if (range.salvage && (range.cut != 0 || range.all_acknowledged))
+    return invalid_argument("an export that salvages can't promise a moment or all acknowledged writes");
   if (scan.has_range_options()) return invalid_argument("an export takes no from, until or reverse");
   if (std::max(range.first_token, token_at(after)) > range.last_token)
     return invalid_argument("the first token or the cursor of the export lies behind its last token");

@@ -89,6 +89,7 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
                     .all_acknowledged = question_.exported && question_.exported->all_acknowledged,
                     .needs_majority = question_.lists_cursors || question_.cut};
   ScanOwners owners = scan_owners(view, partition, demand, usable);
+  if (salvages()) owners.needed = 1;
   if (owners.suffice() || !question_.cut || demand.bucket == nullptr) return owners;
   // A cut has only a majority for certain, and one bucket's larger r must not lose it for all buckets.
   BucketDescription by_majority = *demand.bucket;
@@ -129,6 +130,15 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
     return {};
   }
   const std::vector<NodeId> owners = view.owners_of(partition, question_.scope.site);
+  // An owner that is up but has failed may well have the keys, so the partition is not left out then.
+  const auto is_up = [&](NodeId owner) { return view.is_reachable(owner); };
+  if (salvages() &&
+      (std::none_of(owners.begin(), owners.end(), is_up) || planted(Plant::kSalvageSkipsFailed))) {
+    if (degraded_.empty())
+      degraded_ =
+          cat("the keys of partitions without any owner that is up are missing; the first is ", partition);
+    return {};
+  }
   const auto has_pinned = [&](NodeId owner) { return question_.cut->has_copy(owner, partition); };
   if (question_.cut && std::count_if(owners.begin(), owners.end(), has_pinned) < found.needed) {
     return unavailable(cat("partition ", partition, ": fewer than ", found.needed, " of its owners ",
@@ -185,6 +195,10 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
     ++end;
   }
   window_end_ = end == all || question_.group ? std::string() : first_storage_key(end, all);
+  if (parts_.empty() && end > first) {  // All its partitions were left out.
+    position_ = window_end_;
+    at_end_ = position_.empty() || is_past_range(position_);
+  }
   std::vector<std::pair<NodeId, ReplicaScan>> asks;
   asks.reserve(parts_.size());
   round_trip_ = Duration::zero();
@@ -285,7 +299,7 @@ std::string ScanRequest::horizon() const {
 }
 
 std::vector<std::string> ScanRequest::begin_gets() {
-  if (question_.conflict != Conflict::kLastWriterWins || question_.lists_cursors ||
+  if (question_.conflict != Conflict::kLastWriterWins || question_.lists_cursors || salvages() ||
       planted(Plant::kScanPastIntent))
     return {};
   if (question_.cut) return begin_slot_reads();

@@ -105,6 +105,7 @@ class ScanRequest {
   Time started() const { return started_; }
 
  private:
+  bool salvages() const { return question_.exported && question_.exported->salvage; }
   struct Part {
     NodeId node;
     ReplicaScan asked;

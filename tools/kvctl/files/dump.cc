@@ -39,9 +39,9 @@ Result<std::unique_ptr<Sink>> open_dump_output(const std::string& path) {
 // Reads a bucket page by page. A node of release 0.1.0 can't export keys, so it is asked to scan.
 class DumpPages {
  public:
-  DumpPages(Session& session, const std::string& prefix)
-      : store_(session.store()), scan_(session.scan_options()) {
-    scan_.prefix = prefix;
+  DumpPages(Session& session, const DumpVerb& verb)
+      : store_(session.store()), scan_(session.scan_options()), salvages_(verb.salvage) {
+    scan_.prefix = verb.prefix;
     scan_.values = true;
   }
 
@@ -65,7 +65,8 @@ class DumpPages {
                                                                .after = after,
                                                                .timeout = scan_.timeout,
                                                                .allow_ordered = true,
-                                                               .cut = cut_ ? cut_->id() : CutId()});
+                                                               .cut = cut_ ? cut_->id() : CutId(),
+                                                               .salvage = salvages_});
       if (page.ok() && degraded_.empty()) degraded_ = page->degraded;
       // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
       if (page.status().code() != StatusCode::kInvalidArgument || !after.empty() || cut_) return page;
@@ -97,6 +98,7 @@ class DumpPages {
 
   Store& store_;
   ScanOptions scan_;
+  const bool salvages_;
   std::unique_ptr<Cut> cut_;
   std::string degraded_;
   bool scans_ = false;
@@ -144,14 +146,19 @@ Status write_all_keys(DumpPages& pages, KeyWriter& writer, Progress& progress) {
 }  // namespace
 
 int run(Session& session, const DumpVerb& verb) {
-  if (Status status = verb.moment ? Status() : warn_of_hints(session, "this dump may lack puts and deletes");
-      !status.ok())
-    return fail(status);
+  if (verb.salvage) {
+    complain(
+        "warning: with --r 1, this dump may lack acknowledged writes, hold deleted keys, and show a part of "
+        "an atomic write");
+  } else if (!verb.moment) {
+    if (Status status = warn_of_hints(session, "this dump may lack puts and deletes"); !status.ok())
+      return fail(status);
+  }
   const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
   if (!buckets.ok()) return fail(buckets.status());
   const Result<std::unique_ptr<Sink>> out = open_dump_output(verb.out);
   if (!out.ok()) return fail(out.status());
-  DumpPages pages(session, verb.prefix);
+  DumpPages pages(session, verb);
   if (Status status = verb.moment ? pages.take_cut() : Status(); !status.ok()) return fail(status);
   KeyWriter writer(**out, verb.write);
   Progress progress("dumped");

@@ -120,6 +120,16 @@ CommandLine::CommandLine() {
   app_.fallthrough();
   add_nodes(app_, target_.nodes);
   add_login_flags(app_, login_);
+  const auto open = [this](const std::string& directory) {
+    if (directory.empty()) throw CLI::ValidationError("--open", "the path is empty");
+    login_.data = directory;
+    target_.opens_store = true;
+  };
+  app_.add_option_function<std::string>(
+          "--open", open,
+          "Like --data, but it also works on a stopped store that has no other member. It then runs kvnode "
+          "as the store's user until the verb ends, without any TCP port")
+      ->type_name("DIR");
   add_duration(app_, "--timeout", timeout_,
                "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, scrub, "
                "purge, compact and bucket drop, and for the build in index create)");
@@ -225,8 +235,12 @@ std::variant<Invocation, int> CommandLine::parse(int argc, const char* const* ar
       Verb verb = maker.make();
       // The login variables may name the files that this verb has yet to write.
       if (std::holds_alternative<CreateSecretVerb>(verb)) return Invocation{target_, std::move(verb)};
+      if (target_.opens_store && app_.count("--data") > 0)
+        return refuse(app_, "give only one of --data and --open");
       Result<Login> login = given_login(app_, login_, target_.nodes);
-      if (!login.ok()) return refuse(app_, login.status().message());
+      if (!login.ok())
+        return refuse(app_,
+                      (target_.opens_store ? "--open is like --data, and " : "") + login.status().message());
       target_.login = *std::move(login);
       if (works_on_keys(verb)) target_.site = client_site(site_);
       return Invocation{target_, std::move(verb)};

@@ -29,6 +29,7 @@ struct Target {
   Login login;
   std::string site = {};            // It is empty for administrative verbs, which any node serves.
   std::optional<Scope> scope = {};  // nothing: the bucket's
+  bool opens_store = false;         // It starts a node in the login's data directory, if none runs there.
 };
 
 // What put and del share. Without a context they read first and replace what they read.
@@ -140,6 +141,7 @@ struct DumpVerb {
   std::string prefix;
   WriteOptions write;
   bool moment = false;
+  bool salvage = false;
 };
 
 struct CreateBackupVerb {

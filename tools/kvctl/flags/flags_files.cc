@@ -197,8 +197,19 @@ void CommandLine::add_dump() {
   dump.add_flag("--moment", dump_.moment,
                 "Export the keys as they were at one moment, or fail. This pauses all writes for about one "
                 "round trip, and needs the role read:*");
+  const auto salvage = [this](const std::string& copies) {
+    if (copies != "1") throw CLI::ValidationError("--r", "dump takes only 1, or else uses the bucket's r");
+    dump_.salvage = true;
+  };
+  dump.add_option_function<std::string>(
+          "--r", salvage,
+          "Read whichever owners are up, even a single one, to save what the survivors of a cluster have. "
+          "The dump may lack writes, and hold deleted keys")
+      ->type_name("1");
   when_given(dump, [this, &dump]() -> Verb {
     (void)words(dump);
+    if (dump_.salvage && dump_.moment)
+      throw CLI::ValidationError("--r", "a moment needs a majority of the owners");
     if (dump.count("--out") > 0 && dump_.out.empty()) throw CLI::ValidationError("--out", "it is empty");
     dump_.out = dump_.out == "-" ? "" : valid_flag("--out", expand_home(dump_.out));
     if (const Status status = check_output_name(dump_.out); !status.ok())

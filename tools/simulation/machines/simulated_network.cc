@@ -274,6 +274,7 @@ void SimulatedNetwork::accept(const EndPointer& from, const Port& port) {
   const EndPointer accepted = add_end(host, State::kOpen);
   accepted->identity = proofs->dialer;
   from->identity = proofs->acceptor;
+  accepted->identity.is_local = from->identity.is_local = host.is_local_;
   accepted->peer = from;
   accepted->way = &condition(host, *from->host);
   from->peer = accepted;

@@ -43,6 +43,8 @@ class SimulatedHost final : public Transport {
   void stop_listening();
   // The machine's side of each new TLS connection. With nullptr, as at first, it speaks no TLS.
   void set_tls(const SimulatedTls* tls) { tls_ = tls; }
+  // The connections that it accepts then count as those of a shared store's socket.
+  void set_local(bool is_local) { is_local_ = is_local; }
 
   // The process is gone: its connections are reset, or, after a power cut, left in silence.
   void detach_killed();
@@ -127,6 +129,7 @@ class SimulatedHost final : public Transport {
   TransportHandler* handler_ = nullptr;
   std::function<void()> end_turn_;
   bool powered_ = true;
+  bool is_local_ = false;
   std::vector<Address> addresses_;
   std::map<ConnectionId, EndPointer> ends_;  // usable ones
   std::vector<EndPointer> dirty_;

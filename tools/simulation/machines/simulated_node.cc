@@ -143,7 +143,7 @@ Node::Settings SimulatedNode::node_settings() {
     settings.security.join_secret = *secret;
   settings.plan_only = plan_only_;
   settings.auto_remove_after = settings_.auto_remove_after;
-  settings.peer_address = peer_address();
+  settings.peer_address = settings_.is_embedded ? Address() : peer_address();
   settings.client_address = client_address();
   settings.resp_address = resp_address();
   settings.life.drop_grace = settings_.drop_grace;
@@ -192,6 +192,7 @@ void SimulatedNode::start() {
   if (!open_directory()) return on_ended();
   if (tls_) keyring_.open();
   host_.set_tls(tls_ ? &keyring_ : nullptr);
+  host_.set_local(settings_.is_embedded);
   process_ = std::make_unique<Process>(*this, ++last_process_);
   host_.attach(process_->node.transport_handler(), [this] { end_turn(); });
   host_.listen(peer_address(), kPeerListener);

@@ -79,6 +79,7 @@ class SimulatedNode {
     MapLimits map_limits = {};
     // If this is set, the bucket map is compared with the records after each commit and each build.
     std::function<void(const Violation&)> on_map_wrong = nullptr;
+    bool is_embedded = false;  // A lone store that processes share. It has no peer address.
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);

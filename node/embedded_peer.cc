@@ -1,0 +1,539 @@
+#include "node/embedded_peer.h"
+
+#include <atomic>
+#include <functional>
+#include <future>
+#include <memory>
+#include <mutex>
+#include <new>
+#include <optional>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "base/check.h"
+#include "base/environment/forks.h"
+#include "base/environment/listeners.h"
+#include "base/requests/client_message.h"
+#include "base/text.h"
+#include "client/api/calls/call_backlog.h"
+#include "client/api/calls/client_wording.h"
+#include "client/api/calls/closed_store.h"
+#include "client/api/calls/inherited_store.h"
+#include "client/api/calls/own_thread.h"
+#include "client/api/mirror/mirror_host.h"
+#include "node/closing_at_exit.h"
+#include "node/db_options.h"
+#include "node/host_security.h"
+#include "node/ignored_options.h"
+#include "node/monitoring/recent_warnings.h"
+#include "node/node.h"
+#include "node/security_options.h"
+#include "node/session.h"
+#include "ringkv/version.h"
+#include "runtime/asio_runtime.h"
+#include "runtime/brief_spin.h"
+#include "runtime/local_socket.h"
+#include "runtime/process_metrics.h"
+#include "runtime/system_random.h"
+#include "runtime/threads.h"
+#include "storage/engine/data_directory.h"
+#include "storage/engine/unkept_directory.h"
+#include "storage/rocksdb/rocksdb_engine.h"
+#include "storage/rocksdb/rocksdb_forks.h"
+
+namespace ringkv {
+namespace {
+
+constexpr Duration kStopPatience = std::chrono::seconds(20);
+constexpr Duration kDiskSpacePause = std::chrono::seconds(1);
+constexpr Duration kCancelCheckPause = std::chrono::milliseconds(50);
+constexpr std::chrono::microseconds kQuickCall{100};
+// A Db without ports rests this long once its disk has been quiet for kQuietBeforeLongRest. Its buffered
+// writes have been synced by then.
+constexpr Duration kLongRest = std::chrono::milliseconds(500);
+constexpr Duration kQuietBeforeLongRest = std::chrono::seconds(2);
+// The last one gives disk back, which may take hours.
+constexpr unsigned kReadWorkers = DiskReads::kForClients + DiskReads::kInBackground + 1;
+
+// Leaves the lines of an inline write to the loop, because the caller may hold a lock that Options::log
+// needs.
+class LogOffCallers final : public Log {
+ public:
+  static inline thread_local bool is_caller = false;
+
+  LogOffCallers(Log& next, AsioRuntime& runtime) : next_(next), runtime_(runtime) {}
+
+  bool wants(LogLevel level) const override { return next_.wants(level); }
+  void write(LogLevel level, std::string_view room, std::string_view message) override {
+    if (!is_caller) return next_.write(level, room, message);
+    runtime_.post([&next = next_, level, from = std::string(room), text = std::string(message)] {
+      next.write(level, from, text);
+    });
+  }
+
+ private:
+  Log& next_;
+  AsioRuntime& runtime_;
+};
+
+class Peer final : public Db, public MirrorHost, private LoopHandler {
+ public:
+  Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
+      : durability_(options.durability),
+        inline_writes_(options.inline_writes),
+        callback_log_(options),
+        directory_(std::move(directory)),
+        identity_(std::move(identity)),
+        runtime_(identity_.name, kReadWorkers),
+        security_(options, runtime_, log_) {}
+
+  ~Peer() override {
+    CHECK(node_ == nullptr || !is_thread_of(*this));  // a callback must not destroy its store
+    closing_at_exit_.reset();
+    (void)close();
+  }
+
+  // A child of fork() must not run the destructor, which would wait for threads that only the parent has.
+  static void operator delete(Peer* peer, std::destroying_delete_t) {
+    if (peer->process_.is_inherited()) return;
+    if (peer->closing_at_exit_ && peer->closing_at_exit_->is_abandoned()) return;
+    ::delete peer;
+  }
+
+  Status start(const Options& options) {
+    if (!directory_->privacy().ok()) {
+      log_.warning("storage", cat(directory_->privacy().message(), "; other users may be able to change the ",
+                                  "node's files. To avoid that, give it a subdirectory of the volume"));
+    }
+    if (Status status = security_.open(options, identity_); !status.ok()) return status;
+    Node::Settings node_settings = settings(options);
+    security_.add_to(node_settings, options);
+    node_settings.resp_strict_select = options.resp_strict_select;
+    node_settings.http_idle_timeout = options.http_idle_timeout;
+    node_settings.recent_warnings = [this] { return log_.lines(); };
+    node_ = std::make_unique<Node>(environment(options), std::move(node_settings));
+    session_ = std::make_unique<Session>(random_.next(), runtime_, *node_);
+    runtime_.set_transport_handler(node_->transport_handler());
+    Result<Address> peer = open_door(kPeerListener, options.peer_address, options.advertised_peer_address);
+    if (!peer.ok()) return peer.status();
+    Result<Address> client =
+        open_door(kClientListener, options.client_address, options.advertised_client_address);
+    if (!client.ok()) return client.status();
+    if (!options.http_address.empty()) {
+      Result<Address> http = listen(kHttpListener, options.http_address);
+      if (!http.ok()) return http.status().with_reason(StatusReason::kHttpListenFailed);
+      http_address_ = *http;
+      runtime_.time_turns(turn_durations_);
+    }
+    if (!options.resp_address.empty()) {
+      Result<Address> resp = listen(kRespListener, options.resp_address);
+      if (!resp.ok()) return resp.status().with_reason(StatusReason::kRespListenFailed);
+      resp_address_ = *resp;
+      resp = advertised_resp(options, resp_address_, *client, *peer);
+      if (!resp.ok()) return resp.status();
+      node_->set_resp_address(*resp);
+    }
+    if (Status status = open_socket(options); !status.ok()) return status;
+    peer_address_ = *peer;
+    client_address_ = *client;
+    node_->set_addresses(peer_address_, client_address_);
+    node_->monitor().set_addresses(http_address_, resp_address_);
+    const PortAddresses ports = {{"peer", peer_address_},
+                                 {"client", client_address_},
+                                 {"http", http_address_},
+                                 {"resp", resp_address_}};
+    security_.on_listening(options.shared ? ports : PortAddresses());
+    std::promise<Status> ready;
+    runtime_.post([this] {
+      become_thread_of(*this);
+      // The commit thread may run turns too.
+      runtime_.run(
+          Lane::kCommit, [this] { become_thread_of(*this); }, [] {});
+    });
+    runtime_.post([&] {
+      node_->start([this, &options, &ready](Status status) {
+        if (status.ok()) on_started(options);
+        ready.set_value(std::move(status));
+      });
+    });
+    runtime_.admit_callers([this] { return serves_ && is_alone_ && backlog_.is_idle(); });
+    runtime_.start(*this);
+    started_ = true;
+    std::future<Status> outcome = ready.get_future();
+    while (options.is_open_cancelled && outcome.wait_for(kCancelCheckPause) != std::future_status::ready) {
+      if (options.is_open_cancelled()) runtime_.post([this] { node_->cancel_start(); });
+    }
+    Status status = outcome.get();
+    if (status.ok()) on_engine_opened();
+    if (status.ok() && !options.shared)
+      closing_at_exit_.emplace(*this, ClosingAtExit::Hooks{[this] { return is_thread_of(*this); }});
+    const std::lock_guard lock(mutex_);
+    serves_ = status.ok();
+    return status;
+  }
+
+  const std::string& name() const override { return identity_.name; }
+  std::string peer_address() const override { return peer_address_; }
+  std::string client_address() const override { return client_address_; }
+  std::string http_address() const override { return http_address_; }
+  std::string resp_address() const override { return resp_address_; }
+
+  uint64_t epoch() const override {
+    if (process_.is_inherited()) return 0;
+    if (is_thread_of(*this)) {
+      const std::lock_guard lock(mutex_);
+      return serves_ ? node_->epoch() : 0;
+    }
+    std::promise<uint64_t> epoch;
+    const auto tell = [&] { epoch.set_value(node_->epoch()); };
+    if (!post_while_serving([&] { return tell; })) return 0;
+    return epoch.get_future().get();
+  }
+
+  Status reload_tls() override {
+    if (process_.is_inherited()) return inherited_store_error();
+    if (is_thread_of(*this)) return security_.reload();
+    std::promise<Status> reloaded;
+    const auto reload = [&] { reloaded.set_value(security_.reload()); };
+    if (!post_while_serving([&] { return reload; })) return closed_store_error(identity_.name);
+    return reloaded.get_future().get();
+  }
+
+  Status close() override {
+    if (process_.is_inherited()) return inherited_store_error();
+    if (Status status = check_may_wait_for(*this); !status.ok()) return status;
+    std::call_once(closed_, [this] {
+      close_mirrors();
+      if (started_) close_status_ = stop();
+      security_.close();
+      if (has_socket_ && directory_->check_in_place().ok()) remove_socket();
+      directory_.reset();
+    });
+    return close_status_;
+  }
+
+ private:
+  Status stop() {
+    Status status;
+    if (stop_serving()) {
+      std::promise<Status> stopped;
+      runtime_.post([&] {
+        runtime_.stop_listening();
+        closing_ = {runtime_.now() + kStopPatience,
+                    [&stopped](Status how) { stopped.set_value(std::move(how)); }};
+      });
+      status = stopped.get_future().get();
+    }
+    runtime_.stop();
+    node_.reset();
+    return status;
+  }
+
+  void on_started(const Options& options) {
+    security_.on_started(*node_);
+    warn_of_ignored_options(options, node_->life()->ring().description(), node_->identity().node, log_);
+  }
+
+  // A socket that is there already was left by a node that was killed.
+  Status open_socket(const Options& options) {
+    if (!options.in_memory) remove_socket();
+    if (!options.shared) return {};
+    has_socket_ = true;
+    return runtime_.listen_locally(socket_path_of(directory_->path()), kClientListener,
+                                   [this](const std::string& complaint) { log_.warning("node", complaint); });
+  }
+
+  void remove_socket() const {
+    std::error_code ignored;
+    const std::filesystem::path path = socket_path_of(directory_->path());
+    if (std::filesystem::is_socket(path, ignored)) std::filesystem::remove(path, ignored);
+  }
+
+  Result<Address> listen(const Listener& listener, const Address& at) {
+    has_ports_ = true;
+    return runtime_.listen(at, listener,
+                           [this](const std::string& complaint) { log_.warning("node", complaint); });
+  }
+
+  // "" when there is none; else as it is advertised, with the real port.
+  Result<Address> open_door(const Listener& listener, const Address& at, const Address& given) {
+    if (at.empty()) return Address();
+    Result<Address> real = listen(listener, at);
+    if (!real.ok()) return real;
+    return advertised(listener.name, *real, given);
+  }
+
+  // Called on the loop, once, when the ring is on disk.
+  Status keep_identity(const Identity& identity) {
+    founded_ = true;
+    if (identity_.founded) return {};
+    return directory_->mark_founded(identity);
+  }
+
+  // Whether it served until now. What was posted before is still answered, nothing is posted afterwards.
+  bool stop_serving() {
+    const std::lock_guard lock(mutex_);
+    return serves_.exchange(false);
+  }
+
+  // False: closed, and no task was made.
+  template <class MakeTask>
+  bool post_while_serving(MakeTask make_task) const {
+    const std::lock_guard lock(mutex_);
+    if (serves_) runtime_.post(make_task());
+    return serves_;
+  }
+
+  void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (process_.is_inherited()) return refuse_call(*this, request, inherited_store_error(), std::move(done));
+    auto* const get = std::get_if<ClientGet>(&request.body);
+    if (get != nullptr && local_reader_.was_forwarded(get->bucket, get->key)) get->wants_confirmation = true;
+    if (get != nullptr && request.caller_waits && request.timeout > Duration()) {
+      if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));
+    }
+    if (inline_writes_ && is_quick(request) && write_inline(request, done)) return;
+    if (!is_quick(request) || is_spinning_.exchange(true))
+      return submit_to_loop(std::move(request), std::move(done));
+    // Only one caller spins, because more would take the cores from the threads that do the work.
+    const uint64_t spin = ++last_spin_;
+    runtime_.stay_awake_briefly();
+    submit_to_loop(std::move(request), [this, spin, done = std::move(done)](ClientReply&& reply) {
+      done(std::move(reply));
+      answered_spin_ = spin;
+    });
+    spin_until(kQuickCall, [this, spin] { return answered_spin_ == spin; });
+    is_spinning_ = false;
+  }
+
+  // Returns false, and moves nothing, if the call must be posted.
+  bool write_inline(ClientRequest& request, CallBacklog::Done& done) noexcept {
+    // A write uses thread-local buffers, which are gone when a static object's destructor makes a call.
+    thread_local bool thread_is_ending = false;
+    struct EndMark {
+      ~EndMark() { thread_is_ending = true; }
+    };
+    const auto* put = std::get_if<ClientPut>(&request.body);
+    if (put == nullptr || put->first_tried || thread_is_ending) return false;
+    const auto write = [&] { session_->submit(std::move(request), std::move(done)); };
+    LogOffCallers::is_caller = true;
+    const bool is_taken = runtime_.write_on_this_thread(std::cref(write));
+    LogOffCallers::is_caller = false;
+    if (!is_taken) return false;
+    thread_local const EndMark mark;  // It is made after those buffers, so it is destroyed before them.
+    return true;
+  }
+
+  // Whether the caller blocks for a request that waits neither for a sync nor for another node.
+  bool is_quick(const ClientRequest& request) const {
+    const auto* put = std::get_if<ClientPut>(&request.body);
+    return request.caller_waits && is_alone_.load(std::memory_order_relaxed) &&
+           (put == nullptr || put->durability.value_or(durability_) == Durability::kBuffered);
+  }
+
+  void submit_to_loop(ClientRequest&& request, CallBacklog::Done&& done) {
+    if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->first_tried)
+      done = of_repetition(*put, std::move(done));
+    if (!is_thread_of(*this)) backlog_.hold_up_caller();
+    if (post_while_serving([&] { return backlog_.task_for(std::move(request), std::move(done)); })) return;
+    const Status closed = closed_store_error(identity_.name);
+    call_back_in_turn(*this, [done = std::move(done), closed] { done({.status = closed}); });
+  }
+
+  static std::function<void(ClientReply)> of_repetition(const ClientPut& put,
+                                                        std::function<void(ClientReply)> done) {
+    return [named = name_of_write(put), done = std::move(done)](ClientReply reply) {
+      keep_repetition_unknown(named, reply);
+      done(std::move(reply));
+    };
+  }
+
+  void on_tick(Time now) override {
+    if (has_used_disk() || node_->life()->off_loop()) disk_used_at_ = now;
+    if (node_->serving()) commits_at_tick_ = node_->life()->commits();
+    is_quiet_ = !has_ports_ && now - disk_used_at_ >= kQuietBeforeLongRest;
+    node_->on_tick(now);
+    session_->on_tick(now);
+    security_.on_tick(now, *node_);
+  }
+  Time tick_due_at() const override {
+    return closing_ || session_->has_waiting() ? Time::min() : node_->tick_due_at();
+  }
+  Duration rest_max() const override {
+    return is_quiet_ && !has_used_disk() && backlog_.is_idle() ? kLongRest : kLoopRestMax;
+  }
+  bool has_used_disk() const { return !node_->serving() || node_->life()->commits() != commits_at_tick_; }
+  void on_turn_end() override {
+    if (closing_) stop_node_once_it_has_all_writes();
+    node_->on_turn_end();
+    is_alone_.store(node_->serving() && node_->life()->ring().description().members.size() == 1,
+                    std::memory_order_relaxed);
+  }
+
+  // Those that wait behind another were accepted too, and a node that stops would refuse them.
+  void stop_node_once_it_has_all_writes() {
+    const Duration left = std::max(Duration(), closing_->until - runtime_.now());
+    if (session_->has_waiting() && left > Duration()) return;
+    node_->stop(left, std::exchange(closing_, std::nullopt)->done);
+  }
+
+  Environment environment(const Options& options) {
+    RocksdbOptions engine{.path = directory_->db_path(),
+                          .memory_bytes = MemoryShares(options.memory_bytes).engine,
+                          .may_create = true,
+                          .memory_env = options.in_memory ? new_rocksdb_memory_env() : nullptr};
+    return {.clock = runtime_,
+            .transport = runtime_.transport(),
+            .executor = runtime_,
+            .random = random_,
+            .log = log_,
+            .open_engine = [this, engine](OpenMode mode) mutable -> Result<OpenedEngine> {
+              if (Status status = directory_->check_in_place(); !status.ok()) return status;
+              engine.may_create = !founded_;
+              return open_rocksdb_fork_safe(engine, mode);
+            }};
+  }
+
+  Node::Settings settings(const Options& options) {
+    const MemoryShares memory(options.memory_bytes);
+    return {.identity = identity_,
+            .founding = founding_of(options),
+            .founding_rules = founding_rules_of(options),
+            .disputed = directory_->is_disputed(),
+            .join = options.join,
+            .join_timeout = options.join_timeout,
+            .plan_only = options.plan_only,
+            .replicas_expected = options.replicas,
+            .partitions_expected = options.partitions,
+            .placer_expected = placer_kind(options.placer),
+            .labels = {.rack = options.rack,
+                       .weight = options.weight,
+                       .site = options.site,
+                       .host = options.host,
+                       .keep = options.keep_labels},
+            .auto_remove_after = options.auto_remove_after,
+            .enable_faults = options.enable_faults,
+            .release = cat(version(), "+", commit()),
+            .keep_identity = [this](const Identity& identity) { return keep_identity(identity); },
+            .keep_cluster = [this](const Identity& identity) { return directory_->write_identity(identity); },
+            .keep_dispute = [this](std::string_view why) { return directory_->write_dispute(why); },
+            .on_left = options.on_left,
+            .life = {.durability = options.durability,
+                     .cache_bytes = memory.heads,
+                     .record_cache_bytes = memory.records,
+                     .round_interval = options.round_interval,
+                     .hint_budget_bytes = options.hint_budget_bytes,
+                     .scrub_interval = options.scrub_interval,
+                     .drop_grace = options.drop_grace,
+                     .token = &token_of,
+                     // The audit log must have every read.
+                     .local_reader = options.audit_data ? nullptr : &local_reader_,
+                     .coalesce_gets = options.coalesce_gets,
+                     .spread_gets = options.spread_gets,
+                     .map_limits = {.positions_max = memory.positions / sizeof(Position)}},
+            .disk_reserve_bytes = options.disk_reserve_bytes,
+            .write_buffer_bytes = rocksdb_write_buffer_bytes(memory.engine),
+            .wait_for_disk_space = options.wait_for_disk_space,
+            .http_hosts = http_hosts_of(options),
+            .add_host_metrics = [this](Metrics& metrics) { add_host_metrics(metrics); },
+            .resp_cross_key = options.resp_cross_key,
+            .queue_delay = options.overload.queue_delay,
+            .slow_after = options.overload.slow_after};
+  }
+
+  void add_host_metrics(Metrics& metrics) const {
+    for (const Listener& listener : {kClientListener, kHttpListener, kPeerListener, kRespListener}) {
+      metrics
+          .counter("ringkv_connections_refused_total", runtime_.connections_refused(listener.id),
+                   "Connections that were closed at once, because too many were open.")
+          .labels = {{"door", std::string(listener.name)}};
+    }
+    metrics.histogram("ringkv_loop_turn_duration_seconds", {}, turn_durations_,
+                      "Time that the event loop worked in one turn.");
+    security_.add_to(metrics);
+    add_process_metrics(metrics);
+  }
+
+  const ProcessMark process_;
+  const Durability durability_;
+  const bool inline_writes_;
+  CallbackLog callback_log_;
+  SystemRandom random_;
+  std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
+  const Identity identity_;
+  std::atomic<bool> founded_ = identity_.founded;  // from then on db/ is never made anew
+  DurationHistogram turn_durations_;
+  mutable AsioRuntime runtime_;
+  LogOffCallers log_off_callers_{callback_log_, runtime_};
+  RecentWarnings log_{log_off_callers_, [this] { return runtime_.wall_now(); }};
+  HostSecurity security_;
+  LocalReader local_reader_{runtime_};
+  std::atomic<bool> is_alone_ = false;  // The cluster has no other member.
+  std::atomic<bool> is_spinning_ = false;
+  uint64_t last_spin_ = 0;  // of the caller that spins
+  std::atomic<uint64_t> answered_spin_ = 0;
+  uint64_t commits_at_tick_ = 0;  // These three belong to the loop.
+  Time disk_used_at_;
+  bool is_quiet_ = false;
+  std::unique_ptr<Node> node_;
+  std::unique_ptr<Session> session_;  // beside the node
+  CallBacklog backlog_{[this](ClientRequest&& request, CallBacklog::Done&& done) {
+    session_->submit(std::move(request), std::move(done));
+  }};
+  struct Closing {
+    Time until;
+    std::function<void(Status)> done;
+  };
+  std::optional<Closing> closing_;  // of the loop; until the node is told to stop
+  Address peer_address_;
+  Address client_address_;
+  Address http_address_;
+  Address resp_address_;
+  mutable std::mutex mutex_;
+  std::atomic<bool> serves_ = false;  // It changes under the mutex.
+  bool has_ports_ = false;
+  bool has_socket_ = false;
+  bool started_ = false;
+  std::once_flag closed_;
+  Status close_status_;
+  std::optional<ClosingAtExit> closing_at_exit_;
+};
+
+Result<std::unique_ptr<Db>> try_to_open_peer(const Options& options) {
+  Result<std::unique_ptr<DataDirectory>> directory =
+      options.in_memory ? open_unkept_directory() : DataDirectory::open(options.data_directory);
+  if (!directory.ok()) return directory.status();
+  SystemRandom random;
+  Result<Identity> identity = identity_for_start(**directory, options, random);
+  if (!identity.ok()) return identity.status();
+  try {
+    auto peer = std::make_unique<Peer>(options, std::move(*directory), std::move(*identity));
+    if (Status status = peer->start(options); !status.ok()) return status;
+    return std::unique_ptr<Db>(std::move(peer));
+  } catch (const std::system_error& error) {
+    return no_resources_error(error);
+  }
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Db>> open_peer(const Options& options) {
+  if (Status status = claim_rocksdb_for_this_process(); !status.ok()) return status;
+  // A node that has its identity waits for space by itself, and tells its clients meanwhile. This loop is for
+  // the few small files that a first start writes before that.
+  Result<std::unique_ptr<Db>> db = try_to_open_peer(options);
+  const auto must_wait = [&] {
+    return options.wait_for_disk_space && db.status().code() == StatusCode::kOutOfSpace;
+  };
+  if (must_wait())
+    CallbackLog(options).error("node", cat("waiting for disk space: ", db.status().to_string()));
+  while (must_wait()) {
+    if (options.is_open_cancelled && options.is_open_cancelled())
+      return unavailable("the start was cancelled");
+    std::this_thread::sleep_for(kDiskSpacePause);
+    db = try_to_open_peer(options);
+  }
+  return db;
+}
+
+}  // namespace ringkv
