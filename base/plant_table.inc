@@ -536,12 +536,32 @@ RINGKV_PLANT(kExpireByReader, "expire-by-reader", "expiry goes by the time of ea
              "simulation:MomentExports.ShowAValueThatHasExpiredSince")
 RINGKV_PLANT(kLiveDigests, "live-digests", "the partitions' digests come from the live stores",
              "simulation:MomentBackups.RecordTheDigestsOfThePins")
-RINGKV_PLANT(kDigestWithIntent, "digest-with-intent", "a digest is recorded for a partition with an intent",
-             "simulation:MomentBackups.ReadAPartitionWithIntentsAgain")
-RINGKV_PLANT(kTrustLiveParent, "trust-live-parent", "a moment skips partitions by the digests of a parent without one",
-             "simulation:MomentBackups.DoNotTrustTheDigestsOfALiveParent")
 RINGKV_PLANT(kMixCuts, "mix-cuts", "a backup goes on in a new cut, and still claims a moment",
              "simulation:MomentBackups.HaveNoMomentIfTheyReadTwoCuts")
+RINGKV_PLANT(kSpareEveryHint, "spare-every-hint", "a backup ignores a hint that has counted towards W",
+             "replication:SloppyQuorum.AHintIsSpareOnlyIfItCannotCount")
+RINGKV_PLANT(kSpareMergedHint, "spare-merged-hint", "a spare hint stays spare when one that counts is merged into it",
+             "replication:SloppyQuorum.AHintIsSpareOnlyIfItCannotCount")
+
+// Incremental backups
+RINGKV_PLANT(kFingerprintsOfOneOwner, "fingerprints-of-one-owner", "a comparison heeds only one of its owners",
+             "simulation:Increments.HaveAWriteThatTheKeeperHasMissed")
+RINGKV_PLANT(kOnlyNewFingerprints, "only-new-fingerprints", "an owner doesn't report the records that it lacks",
+             "simulation:Increments.LackAKeyThatWasDeletedAndPurged")
+RINGKV_PLANT(kFingerprintOfMerge, "fingerprint-of-merge", "a merged line gets the fingerprint of one of its copies",
+             "simulation:Increments.NeedNotReadAMergedKeyAgain")
+RINGKV_PLANT(kFingerprintOfIntent, "fingerprint-of-intent", "a line gets the fingerprint of a record with an intent",
+             "simulation:Increments.ReadAKeyWithAnIntentAgain")
+RINGKV_PLANT(kFingerprintOfExpiringSibling, "fingerprint-of-expiring-sibling",
+             "a line gets a fingerprint although its siblings expire one by one",
+             "simulation:Increments.LoseOnlyTheSiblingThatHasExpired")
+RINGKV_PLANT(kKeepExpiredLine, "keep-expired-line", "an increment keeps a line that has expired",
+             "simulation:Increments.LackAKeyThatHasExpired")
+RINGKV_PLANT(kTrustDroppedBucket, "trust-dropped-bucket", "the lines of a dropped bucket keep their fingerprints",
+             "simulation:Increments.LackADroppedBucketThatIsNotErasedYet")
+RINGKV_PLANT(kFingerprintsWithoutFeature, "fingerprints-without-feature",
+             "a comparison is served while a member lacks the feature",
+             "simulation:Increments.AreRefusedWhileAMemberLacksTheFeature")
 
 // Indexes
 RINGKV_PLANT(kIndexEntriesLater, "entries-later", "entries are written one batch after their record",

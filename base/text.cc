@@ -105,14 +105,16 @@ std::string display_key(std::string_view key) {
 }
 
 std::string base64(std::string_view bytes) {
-  std::string text;
-  text.reserve((bytes.size() + 2) / 3 * 4);
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    const size_t left = std::min<size_t>(3, bytes.size() - i);
-    uint32_t group = 0;
-    for (size_t j = 0; j < 3; ++j) group = group << 8 | (j < left ? static_cast<uint8_t>(bytes[i + j]) : 0U);
-    for (size_t j = 0; j < 4; ++j)
-      text.push_back(j <= left ? kBase64Alphabet[group >> (18 - 6 * j) & 0x3F] : '=');
+  std::string text((bytes.size() + 2) / 3 * 4, '=');
+  char* out = text.data();
+  for (size_t i = 0; i < bytes.size(); i += 3, out += 4) {
+    const size_t left = bytes.size() - i;
+    const auto byte = [&](size_t j) -> uint32_t { return j < left ? static_cast<uint8_t>(bytes[i + j]) : 0; };
+    const uint32_t group = byte(0) << 16 | byte(1) << 8 | byte(2);
+    out[0] = kBase64Alphabet[group >> 18];
+    out[1] = kBase64Alphabet[group >> 12 & 0x3F];
+    if (left > 1) out[2] = kBase64Alphabet[group >> 6 & 0x3F];
+    if (left > 2) out[3] = kBase64Alphabet[group & 0x3F];
   }
   return text;
 }
@@ -120,25 +122,22 @@ std::string base64(std::string_view bytes) {
 std::optional<std::string> from_base64(std::string_view text) {
   static constexpr std::array<int8_t, 256> kDigits = base64_digits();
   if (text.size() % 4 != 0) return std::nullopt;
-  std::string bytes;
-  bytes.reserve(text.size() / 4 * 3);
-  for (size_t i = 0; i < text.size(); i += 4) {
-    uint32_t group = 0;
-    size_t padding = 0;
-    for (size_t j = 0; j < 4; ++j) {
-      const char c = text[i + j];
-      if (c == '=') {
-        if (j < 2 || i + 4 != text.size()) return std::nullopt;
-        ++padding;
-        group <<= 6;
-        continue;
-      }
-      const int8_t digit = kDigits[static_cast<uint8_t>(c)];
-      if (padding > 0 || digit < 0) return std::nullopt;
-      group = group << 6 | static_cast<uint32_t>(digit);
-    }
-    for (size_t j = 0; j < 3 - padding; ++j) bytes.push_back(static_cast<char>(group >> (16 - 8 * j)));
+  const size_t padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
+  const size_t digits = text.size() - padding;
+  std::string bytes(text.size() / 4 * 3, '\0');
+  char* out = bytes.data();
+  for (size_t i = 0; i < text.size(); i += 4, out += 3) {
+    const auto digit = [&](size_t j) -> int32_t {
+      return i + j < digits ? kDigits[static_cast<uint8_t>(text[i + j])] : 0;
+    };
+    const std::array<int32_t, 4> four = {digit(0), digit(1), digit(2), digit(3)};
+    if ((four[0] | four[1] | four[2] | four[3]) < 0) return std::nullopt;
+    const int32_t group = four[0] << 18 | four[1] << 12 | four[2] << 6 | four[3];
+    out[0] = static_cast<char>(group >> 16);
+    out[1] = static_cast<char>(group >> 8);
+    out[2] = static_cast<char>(group);
   }
+  bytes.resize(bytes.size() - padding);
   return bytes;
 }
 

@@ -76,7 +76,12 @@ void AdminService::serve(const Requester& requester, const ClientSurvey& request
     return replies_.answer(requester,
                            invalid_argument(cat("there is no bucket ", display_key(request.bucket)))
                                .with_reason(StatusReason::kNoSuchBucket));
-  if (request.finished_backup_ms != 0) member_.note_backup(request.finished_backup_ms);
+  if (request.notes_backup()) {
+    member_.note_backup({.finished_ms = request.finished_backup_ms,
+                         .moment_ms = request.had_moment ? request.finished_backup_ms : 0,
+                         .missed_moment_ms = request.missed_moment ? request.finished_backup_ms : 0,
+                         .attempt_ms = request.begins_backup ? life_.moment().wall_now / 1000 : 0});
+  }
   replies_.answer(requester, {}, survey_of(life_, member_, request));
 }
 

@@ -218,7 +218,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                              .last_batch = opened.last_batch},
                                  .auto_remove_after = settings_.auto_remove_after,
                                  .release = settings_.release,
-                                 .last_backup_ms = opened.last_backup_ms,
+                                 .backups = opened.backups,
                                  .labels = settings_.labels};
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());

@@ -74,6 +74,16 @@ bool has_feature_for(const ClientPut& put, const RingDescription& ring) {
   return put.traits().feature == nullptr || ring.features.contains(put.traits().feature);
 }
 
+// A backup learns from this refusal that it must write an older format.
+Status check_all_have_fingerprints(const RingDescription& ring, const ClusterGreetings& greetings) {
+  for (const Member& one : ring.members) {
+    const Features* features = greetings.features_of(one);
+    if (features == nullptr || one.lost || features->contains(kFingerprintsFeature)) continue;
+    return forbidden(cat(one.name, " runs a release before 0.6.0, which has no fingerprints"));
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
@@ -104,8 +114,13 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
+  auto* scan = std::get_if<ClientScan>(&request.body);
+  if (scan != nullptr && scan->selection() != nullptr && !planted(Plant::kFingerprintsWithoutFeature)) {
+    if (Status status = check_all_have_fingerprints(ring, member_.greetings()); !status.ok())
+      return replies_.answer(requester, std::move(status));
+  }
   // The cut's own ring says which buckets exist.
-  if (auto* scan = std::get_if<ClientScan>(&request.body); scan != nullptr && scan->reads_cut())
+  if (scan != nullptr && scan->reads_cut())
     return life_.on_cut_request(life_.arrival(requester, deadline), std::move(*scan));
   visit_body(
       [&]<class Request>(Request& body) {

@@ -1,5 +1,6 @@
 #include "storage/hint_store.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -23,6 +24,11 @@ std::string record_in(Lookup found, std::string_view key, std::string_view value
 
 uint64_t bytes_of(std::string_view storage_key, std::string_view record) {
   return storage_key.size() + record.size();
+}
+
+size_t spare_bytes_of(std::string_view storage_key) {
+  constexpr size_t kSetEntryBytes = 64;
+  return storage_key.size() + kSetEntryBytes;
 }
 
 }  // namespace
@@ -81,11 +87,32 @@ void HintStore::erase(NodeId intended, std::string_view storage_key, std::string
   const std::string key = hint_key(intended, storage_key);
   store_.stage_erasure(Family::kHints, key);
   pinned_[key] = {"", store_.open_batch()};
+  mark_counted(intended, storage_key);
   const auto count = counts_.find(intended);
   if (before.empty() || count == counts_.end()) return;
   count->second.bytes -= bytes_of(storage_key, before);
   if (--count->second.hints > 0) return;
   counts_.erase(count);
+}
+
+void HintStore::mark_spare(NodeId intended, std::string_view storage_key) {
+  if (spare_bytes_ + spare_bytes_of(storage_key) > kSpareBytesMax) return;
+  if (spare_[intended].emplace(storage_key).second) spare_bytes_ += spare_bytes_of(storage_key);
+}
+
+void HintStore::mark_counted(NodeId intended, std::string_view storage_key) {
+  const auto spare = spare_.find(intended);
+  if (spare == spare_.end() || spare->second.erase(std::string(storage_key)) == 0) return;
+  spare_bytes_ -= spare_bytes_of(storage_key);
+  if (spare->second.empty()) spare_.erase(spare);
+}
+
+uint64_t HintStore::counted_for(NodeId intended) const {
+  const auto count = counts_.find(intended);
+  if (count == counts_.end()) return 0;
+  const auto spare = spare_.find(intended);
+  const uint64_t spares = spare == spare_.end() ? 0 : spare->second.size();
+  return count->second.hints - std::min(spares, count->second.hints);
 }
 
 void HintStore::committed(BatchNumber batch) {

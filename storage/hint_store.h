@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "base/ids.h"
 #include "ringkv/status.h"
@@ -53,6 +54,16 @@ class HintStore {
   void stage(NodeId intended, std::string_view storage_key, std::string_view record, std::string_view before);
   void erase(NodeId intended, std::string_view storage_key, std::string_view before);
 
+  // A hint is spare if no write in it has counted towards W. Only memory knows that, and for at most
+  // kSpareBytesMax of keys. So a hint from before a restart is not spare, and neither is one beyond that
+  // limit.
+  static constexpr size_t kSpareBytesMax = size_t{4} << 20;
+  // Call this only for a hint that has just been staged for the first time.
+  void mark_spare(NodeId intended, std::string_view storage_key);
+  void mark_counted(NodeId intended, std::string_view storage_key);
+  // Returns the number of hints for this node that are not spare.
+  uint64_t counted_for(NodeId intended) const;
+
   void committed(BatchNumber batch);
 
   const HintCounts& counts() const { return counts_; }
@@ -72,7 +83,9 @@ class HintStore {
   RecordStore& store_;
   HintCounts counts_;
   uint64_t damaged_ = 0;
-  std::unordered_map<std::string, Pinned> pinned_;  // by hint key
+  std::unordered_map<std::string, Pinned> pinned_;           // by hint key
+  std::map<NodeId, std::unordered_set<std::string>> spare_;  // storage keys; no set is empty
+  size_t spare_bytes_ = 0;
 };
 
 // One bounded step of a walk over the hints for a node. Blocks: for a read worker.

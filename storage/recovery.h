@@ -53,9 +53,9 @@ Status replace_derived(Engine& engine, const LeafTable& leaves, const std::vecto
 Status limit_claims(Engine& engine, RecoveredStore& recovered, const std::vector<Partition>& partitions);
 
 // What else a node keeps of itself beside its records, by name; "" when there is none. write_meta syncs.
-inline constexpr std::string_view kRingKey = "ring";               // the newest ring description
-inline constexpr std::string_view kLastBackupKey = "last-backup";  // ms since 1970, in decimal digits
-inline constexpr std::string_view kGenerationKey = "generation";   // of the last start, in decimal digits
+inline constexpr std::string_view kRingKey = "ring";  // the newest ring description
+// base/ring/backup_times.h has the keys for the times of backups.
+inline constexpr std::string_view kGenerationKey = "generation";  // of the last start, in decimal digits
 inline constexpr std::string_view kIncompleteKey =
     "incomplete";  // partitions that aren't whole (replication/replica/wholeness.h)
 Result<std::string> read_meta(Engine& engine, std::string_view key);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ring/stored_bucket.h"
 #include "base/text.h"
+#include "storage/fingerprints.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 
@@ -13,6 +15,8 @@ namespace {
 constexpr size_t kAnswerBytesMax = size_t{1} << 20;
 constexpr size_t kRecordsSeenMax = 20'000;
 constexpr size_t kSeenBytesMax = size_t{16} << 20;
+// The coordinator mostly discards the records beyond those that it needs, so larger ones aren't read.
+constexpr size_t kSpareRecordBytesMax = 1024;
 
 // Neighbouring partitions are one range of storage keys.
 struct KeyRange {
@@ -63,14 +67,19 @@ class Walk {
   Result<ScanSlice> run() {
     for (const KeyRange& range : ranges_of(step_)) {
       if (Status status = step_.sum_leaves ? walk_and_sum(range) : walk(range); !status.ok()) return status;
-      if (full()) return std::move(slice_);
+      if (full()) break;
     }
-    slice_.at_end = true;
+    slice_.at_end = !full();
+    if (step_.compares()) compare();
     return std::move(slice_);
   }
 
  private:
   bool full() const {
+    const size_t records = slice_.records.size();
+    if (step_.records_needed != 0 && records >= step_.records_needed &&
+        bytes_ > records * kSpareRecordBytesMax)
+      return true;
     return slice_.records.size() >= step_.records_max || bytes_ >= kAnswerBytesMax ||
            seen_ >= kRecordsSeenMax || seen_bytes_ >= kSeenBytesMax;
   }
@@ -135,14 +144,42 @@ class Walk {
     }
   }
 
+  bool is_wanted(const StorageKeyParts& parts) const {
+    if (step_.selection && !step_.selection->reads_any_of(parts.token, parts.token)) return false;
+    if (step_.reads_all_buckets()) return parts.bucket != kSlotBucket;
+    return parts.bucket == step_.bucket && parts.key.starts_with(step_.prefix);
+  }
+
+  static Status damage_of(const StorageKeyParts& parts, const Status& why) {
+    return corruption(cat("key ", display_key(parts.key), ": ", why.message()));
+  }
+
+  // A record without a value or an intent gives a backup no line, so it counts as absent.
+  Status take_fingerprint(const StorageKeyParts& parts, std::string_view bytes) {
+    const Result<RecordHead> head = decode_record_head(bytes);
+    if (!head.ok()) return damage_of(parts, head.status());
+    if (head->content_bytes != 0 || encodes_intent(bytes))
+      add_fingerprint({parts.token, head->hash.low}, found_);
+    return {};
+  }
+
+  // A step may have seen only a part of its last token. That token then counts as changed.
+  void compare() {
+    const Token last = slice_.at_end ? kAllTokens.last : token_at(slice_.last);
+    if (!slice_.at_end) {
+      add_fingerprint({last, kNoFingerprint}, found_);
+      slice_.last = position_before(last) + '\xff';
+    }
+    slice_.changed = changed_tokens(intersection(step_.compared, {{0, last}}), found_, *step_.selection);
+  }
+
   Status take(std::string_view storage_key, std::string_view bytes) {
     const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
     if (!parts) return corruption(cat("record under ", display_key(storage_key), " has no key"));
-    if (parts->bucket != step_.bucket || !parts->key.starts_with(step_.prefix)) return {};
+    if (!is_wanted(*parts)) return {};
+    if (step_.compares()) return take_fingerprint(*parts, bytes);
     Result<RecordOutline> outline = decode_record_outline(bytes);
-    if (!outline.ok()) {
-      return corruption(cat("key ", display_key(parts->key), ": ", outline.status().message()));
-    }
+    if (!outline.ok()) return damage_of(*parts, outline.status());
     ScanRecord record{std::string(storage_key), {}, outline->head.context.stripped};
     if (step_.values || (step_.whole_intents && encodes_intent(bytes))) {
       record.bytes = bytes;
@@ -159,6 +196,7 @@ class Walk {
   Engine& engine_;
   const ScanStep& step_;
   ScanSlice slice_;
+  std::vector<Fingerprint> found_;  // only in a comparison
   size_t bytes_ = 0;
   size_t seen_ = 0;
   size_t seen_bytes_ = 0;
@@ -175,6 +213,15 @@ std::vector<std::string> live_values(Record record, uint64_t now_ms) {
     }
   }
   return values;
+}
+
+std::optional<TokenRange> tokens_left(const ScanStep& step) {
+  const std::string& from = std::max(step.after, step.bounds.lower);
+  const Token reached = token_at(from);
+  const bool is_done = from.size() > sizeof(Token);
+  const Token last = step.bounds.upper.empty() ? kAllTokens.last : token_at(step.bounds.upper) - 1;
+  if (reached > last || (is_done && reached == last)) return std::nullopt;
+  return TokenRange{is_done ? reached + 1 : reached, last};
 }
 
 Result<ScanSlice> scan_slice(Engine& engine, const ScanStep& step) { return Walk(engine, step).run(); }

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/requests/scan_selection.h"
 #include "base/ring/token.h"
 #include "ringkv/status.h"
 #include "storage/buckets/token_ranges.h"
@@ -31,6 +33,13 @@ struct ScanStep {
   // All records of the bucket lie in these. They must be whole leaves for `sum_leaves`. A step in reverse
   // ignores them.
   TokenRanges ranges = {kAllTokens};
+  size_t records_needed = 0;  // If not zero, a step with large records ends after so many.
+  SharedSelection selection = {};
+  // A comparison judges only these tokens, because the others are known to be equal. They include `ranges`.
+  TokenRanges compared = {};
+
+  bool compares() const { return selection && selection->compares(); }
+  bool reads_all_buckets() const { return selection && selection->all_buckets; }
 };
 
 struct ScanRecord {
@@ -44,7 +53,11 @@ struct ScanSlice {
   std::string last;                 // storage key of the last record looked at
   bool at_end = false;              // there is none behind it in these partitions and bounds
   LeafSums sums;
+  std::vector<Token> changed = {};  // what a comparison has found up to `last`, in order
 };
+
+// A comparison never ends within a token. These are the tokens that the step has yet to compare.
+std::optional<TokenRange> tokens_left(const ScanStep& step);
 
 // Ends after records_max records, about 1 MiB of answer, or 20,000 records or 16 MiB looked at, whichever
 // comes first, so that no step takes long, however few records match. CORRUPTION names the key of a damaged

@@ -1,5 +1,5 @@
-// The part of the storage keys that a scan covers, and its direction. Only scans of ordered buckets have
-// bounds or go in reverse.
+// The part of the storage keys that a scan covers, and its direction. Only scans of ordered buckets go in
+// reverse. They and the exports with a ScanSelection have bounds.
 #pragma once
 
 #include <optional>

@@ -99,6 +99,7 @@ const std::vector<Library> kLibraries = {
                 "system_random\\.cc|tools/ringlab/.*|tools/kvctl/redis/(stream|stored_keys)\\.cc|"
                 "client/backup/format/sha256\\.cc")},
     {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
+    {"zstd", std::regex("zstd(_errors)?\\.h"), std::regex("util/zstd_stream\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
     {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
     {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record/record_hash\\.cc")},

@@ -8,12 +8,12 @@ namespace ringkv {
 namespace {
 
 constexpr std::array kSentReasons = {
-    StatusReason::kWrongType,       StatusReason::kNoSuchBucket, StatusReason::kUpdatesUnsupported,
-    StatusReason::kMemberNotProved, StatusReason::kJoinToken,    StatusReason::kCannotPropose,
-    StatusReason::kOtherSite,       StatusReason::kNodeStopping, StatusReason::kBucketExists,
-    StatusReason::kBucketFull,      StatusReason::kOutOfBounds,  StatusReason::kAtomicUnsupported,
-    StatusReason::kAtomicTooLarge,  StatusReason::kCutLost,      StatusReason::kCutsUnsupported,
-    StatusReason::kNoSuchIndex,     StatusReason::kIndexBuilding};
+    StatusReason::kWrongType,       StatusReason::kNoSuchBucket,  StatusReason::kUpdatesUnsupported,
+    StatusReason::kMemberNotProved, StatusReason::kJoinToken,     StatusReason::kCannotPropose,
+    StatusReason::kOtherSite,       StatusReason::kNodeStopping,  StatusReason::kBucketExists,
+    StatusReason::kBucketFull,      StatusReason::kOutOfBounds,   StatusReason::kAtomicUnsupported,
+    StatusReason::kAtomicTooLarge,  StatusReason::kCutLost,       StatusReason::kCutsUnsupported,
+    StatusReason::kNoSuchIndex,     StatusReason::kIndexBuilding, StatusReason::kCutBusy};
 
 StatusReason sent_reason_with_number(uint32_t number) {
   const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {

@@ -120,6 +120,11 @@ struct ClientSurvey {
   bool all_buckets = true;
   bool digests = false;
   uint64_t finished_backup_ms = 0;  // If not zero, a backup that began then has finished.
+  bool had_moment = false;          // These two describe that backup. Both are false if it wanted no moment.
+  bool missed_moment = false;
+  bool begins_backup = false;
+
+  bool notes_backup() const { return finished_backup_ms != 0 || begins_backup; }
 };
 
 // A cut is the members' stores at one moment (docs/internals/cuts.md). The node that takes it is its keeper.

@@ -14,7 +14,9 @@ size_t bytes_of(const ClientPut& put) {
 size_t bytes_of(const ClientScan& scan) {
   size_t of_index = scan.index.name.size();
   for (const std::string& value : scan.index.equal) of_index += sizeof(std::string) + value.size();
-  return of_index + scan.bucket.size() + scan.prefix.size() + scan.after.size() + scan.from.size() +
+  const size_t listed =
+      scan.selection() == nullptr ? 0 : scan.selection()->listed.size() * sizeof(Fingerprint);
+  return of_index + listed + scan.bucket.size() + scan.prefix.size() + scan.after.size() + scan.from.size() +
          scan.until.size() +
          (scan.exported ? scan.exported->first_key.size() + scan.exported->keeper.size() : 0);
 }

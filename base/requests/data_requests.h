@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/requests/scan_selection.h"
 #include "base/requests/write_kinds.h"
 #include "base/ring/token.h"
 #include "ringkv/store.h"
@@ -92,6 +93,7 @@ struct ExportRange {
   uint64_t cut = 0;                      // If not zero, the export reads this cut (see CutReport).
   std::string keeper = {};               // of that cut
   bool salvage = false;                  // as in ExportOptions
+  SharedSelection selection = {};        // With it, the reply holds a SelectedPage.
 };
 
 struct ClientScan {
@@ -113,6 +115,7 @@ struct ClientScan {
   // Only the scan of an index, or of one group of an ordered bucket, may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }
   bool reads_cut() const { return exported && exported->cut != 0; }
+  const ScanSelection* selection() const { return exported ? exported->selection.get() : nullptr; }
   bool reads_index() const { return !index.name.empty() || !index.equal.empty(); }
 };
 

@@ -87,8 +87,8 @@ RequestTraits traits_of(const ClientRequest& request) {
   if (const auto* put = std::get_if<ClientPut>(&request.body)) traits.name = put->traits().name;
   if (is_group_watch(request)) traits.name = "watch-group";
   if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
-      survey != nullptr && survey->finished_backup_ms != 0) {
-    traits.name = "backup-finished";
+      survey != nullptr && survey->notes_backup()) {
+    traits.name = survey->begins_backup ? "backup-begun" : "backup-finished";
     traits.effect = Effect::kRepeatable;
   }
   if (const auto* force = get_body_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
@@ -124,12 +124,18 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
   if (principal.has(Role::kAdmin)) return {};
   const RequestTraits traits = traits_of(request);
   if (const auto* survey = get_body_if<ClientSurvey>(&request.body);
-      survey != nullptr && (survey->all_buckets || survey->finished_backup_ms != 0)) {
+      survey != nullptr && (survey->all_buckets || survey->notes_backup())) {
     // No bucket can have this name, so only a role for all buckets matches it.
     return principal.has(Role::kRead, "*")
                ? Status()
                : forbidden(cat("a backup of all buckets needs the role read:*, which ",
                                display_key(principal.name), " doesn't have"));
+  }
+  // Whoever knows the hashes of records could write some that cancel each other in a comparison.
+  if (const auto* scan = std::get_if<ClientScan>(&request.body);
+      scan != nullptr && scan->selection() != nullptr && !principal.has(Role::kRead, "*")) {
+    return forbidden(cat("an export with fingerprints needs the role read:*, which ",
+                         display_key(principal.name), " doesn't have"));
   }
   if (holds_body<ClientCut>(request.body) && !principal.has(Role::kRead, "*")) {
     return forbidden(cat("reading one moment pauses all buckets and needs the role read:*, which ",

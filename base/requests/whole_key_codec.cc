@@ -1,6 +1,7 @@
 // content:  type (1 byte), number of siblings, {value, expiry}, number of entries, {name, value}
 // import:   content
 // page:     cursor, reason why it is degraded, {token (8 bytes), hash, key, content} up to the end
+// selected: cursor, reason, number of tokens, {token}, {bucket, token, hash, key, content} up to the end
 //
 // Numbers are varints, and each string has its length in front.
 #include "base/requests/whole_key_codec.h"
@@ -69,6 +70,24 @@ Status check_imported_entries(const WholeKey& whole, const std::string& subject)
                        human_bytes(kImportEntriesBytesMax)));
 }
 
+// Reads keys up to the end. Each has its bucket in front, unless `buckets` is null.
+void read_keys(ByteReader& in, ExportPage& page, std::vector<std::string>* buckets) {
+  constexpr size_t kExportedKeysMax = 100'000;
+  constexpr size_t kExportedEntriesMax = 2'000'000;
+  size_t entries_left = kExportedEntriesMax;
+  while (in.ok() && !in.at_end() && page.keys.size() < kExportedKeysMax) {
+    if (buckets != nullptr) buckets->push_back(read_any_string(in));
+    ExportedKey& exported = page.keys.emplace_back();
+    exported.token = in.u64();
+    exported.hash = read_any_string(in);
+    exported.whole.key = read_any_string(in);
+    read_content(in, entries_left, exported.whole);
+    entries_left -= std::min(entries_left, exported.whole.entries.size() + exported.whole.siblings.size());
+  }
+}
+
+Status malformed_page() { return corruption("the node has sent a malformed page of keys"); }
+
 }  // namespace
 
 Status check_import(const WholeKey& whole) {
@@ -121,22 +140,35 @@ void encode_exported_key(const ExportedKey& exported, std::string& out) {
 }
 
 Result<ExportPage> decode_export_page(std::string_view bytes) {
-  constexpr size_t kExportedKeysMax = 100'000;
-  constexpr size_t kExportedEntriesMax = 2'000'000;
   ByteReader in(bytes);
   ExportPage page;
   page.after = read_any_string(in);
   page.degraded = read_any_string(in);
-  size_t entries_left = kExportedEntriesMax;
-  while (in.ok() && !in.at_end() && page.keys.size() < kExportedKeysMax) {
-    ExportedKey& exported = page.keys.emplace_back();
-    exported.token = in.u64();
-    exported.hash = read_any_string(in);
-    exported.whole.key = read_any_string(in);
-    read_content(in, entries_left, exported.whole);
-    entries_left -= std::min(entries_left, exported.whole.entries.size() + exported.whole.siblings.size());
-  }
-  if (!in.finished()) return corruption("the node has sent a malformed page of keys");
+  read_keys(in, page, nullptr);
+  if (!in.finished()) return malformed_page();
+  return page;
+}
+
+void encode_changed_tokens(std::span<const uint64_t> tokens, std::string& out) {
+  ByteWriter writer(out);
+  writer.varint(tokens.size());
+  for (const uint64_t token : tokens) writer.u64(token);
+}
+
+void encode_selected_key(std::string_view bucket, const ExportedKey& exported, std::string& out) {
+  ByteWriter(out).string(bucket);
+  encode_exported_key(exported, out);
+}
+
+Result<SelectedPage> decode_selected_page(std::string_view bytes) {
+  ByteReader in(bytes);
+  SelectedPage page;
+  page.after = read_any_string(in);
+  page.degraded = read_any_string(in);
+  page.changed.resize(in.count(sizeof(uint64_t)));
+  for (uint64_t& token : page.changed) token = in.u64();
+  read_keys(in, page, &page.buckets);
+  if (!in.finished() || !std::is_sorted(page.changed.begin(), page.changed.end())) return malformed_page();
   return page;
 }
 

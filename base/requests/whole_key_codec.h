@@ -2,8 +2,11 @@
 // format may only grow. It is drawn in whole_key_codec.cc.
 #pragma once
 
+#include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ringkv/whole_key_types.h"
 
@@ -18,5 +21,16 @@ Result<WholeKey> decode_import(std::string_view key, std::string_view bytes);
 void encode_export_start(std::string_view after, std::string_view degraded, std::string& out);
 void encode_exported_key(const ExportedKey& exported, std::string& out);
 Result<ExportPage> decode_export_page(std::string_view bytes);
+
+// The answer to an export with a ScanSelection. A key's `hash` is its fingerprint in hex.
+struct SelectedPage : ExportPage {
+  std::vector<std::string> buckets = {};  // one for each key
+  std::vector<uint64_t> changed = {};     // the tokens that a comparison has found, in order
+};
+
+// Such a page has the same start. The changed tokens follow it, and then the keys.
+void encode_changed_tokens(std::span<const uint64_t> tokens, std::string& out);
+void encode_selected_key(std::string_view bucket, const ExportedKey& exported, std::string& out);
+Result<SelectedPage> decode_selected_page(std::string_view bytes);
 
 }  // namespace ringkv

@@ -68,12 +68,16 @@ inline constexpr const char* kCutsFeature = "cuts";
 // replication/protocol/index_messages.h.
 inline constexpr const char* kIndexesFeature = "indexes";
 
+// The node serves scans with a ScanSelection. It stores nothing for that, so the ring never records this
+// feature.
+inline constexpr const char* kFingerprintsFeature = "fingerprints";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
   return {kAtomicWritesFeature,      kBucketDropFeature, kBucketLimitsFeature, kClusterSecretFeature,
           kConsistentBucketsFeature, kCutsFeature,       kIndexesFeature,      kOrderedBucketsFeature,
           kRetiredBootsFeature,      kSitesFeature,      kTlsFeature,          kTypedValuesFeature,
-          kVoteBatchesFeature,       kWatchFeature};
+          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

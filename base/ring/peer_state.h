@@ -10,6 +10,7 @@
 
 #include "base/environment/transport.h"
 #include "base/ids.h"
+#include "base/ring/backup_times.h"
 #include "base/time.h"
 
 namespace ringkv {
@@ -95,7 +96,7 @@ struct PeerState {
   // The version of its program. Release 0.1.0 sends none, and its lag_ms is the age of a comparison.
   std::string release = {};
   std::vector<HintWait> hint_waits = {};
-  uint64_t last_backup_ms = 0;  // the latest that it has heard of; see ClusterStatus
+  BackupTimes backups = {};  // the latest that it has heard of
   // The digest of the highest mark in its stored list of retired boots, or 0. The flag says that the stored
   // floors of all its partitions have that mark.
   uint64_t retired_head = 0;

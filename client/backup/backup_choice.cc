@@ -79,6 +79,21 @@ Result<std::string> choose_backup(const Directory& directory, const WantedBackup
   return fitting->back().info.id;
 }
 
+std::string no_moment_warning(const Directory& directory, const Manifest& manifest) {
+  const std::string warning =
+      cat("backup ", manifest.id,
+          " has no moment, so its keys are from different times, and it may hold half of an atomic write");
+  const Result<std::vector<CatalogEntry>> catalog = read_catalog(directory);
+  if (!catalog.ok()) return warning;
+  const auto newest = std::find_if(catalog->rbegin(), catalog->rend(), [&](const CatalogEntry& entry) {
+    const BackupInfo& info = entry.info;
+    return info.one_moment && info.damage.empty() && info.cluster_id == manifest.cluster_id &&
+           (!info.bucket || info.bucket == manifest.bucket);
+  });
+  if (newest == catalog->rend()) return warning + "; no other backup of these buckets has one either";
+  return cat(warning, "; the newest backup with a moment is ", newest->info.id);
+}
+
 Result<std::vector<std::string>> unverified_series(const Directory& directory) {
   const Result<std::vector<CatalogEntry>> catalog = read_catalog(directory);
   if (!catalog.ok()) return catalog.status();

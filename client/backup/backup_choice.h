@@ -21,6 +21,9 @@ struct WantedBackup {
 // wanted bucket. INVALID_ARGUMENT, naming the candidates, if the caller may just as well mean another.
 Result<std::string> choose_backup(const Directory& directory, const WantedBackup& wanted);
 
+// Returns the warning for a restore of this backup, which has no moment.
+std::string no_moment_warning(const Directory& directory, const Manifest& manifest);
+
 // Returns one warning for each other series than that of the newest backup, which alone has been verified.
 Result<std::vector<std::string>> unverified_series(const Directory& directory);
 

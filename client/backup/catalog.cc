@@ -29,7 +29,7 @@ Result<std::vector<CatalogEntry>> read_catalog(const Directory& directory) {
       info.damage = cat("the backup ", info.parent, " is missing");
     }
     parents[id] = {manifest.ok() ? manifest->sha256 : "", info.damage};
-    catalog.push_back({std::move(info), manifest.ok()});
+    catalog.push_back({std::move(info), manifest.ok(), manifest.ok() && manifest->moment_is_off});
   }
   return catalog;
 }

@@ -10,6 +10,7 @@ namespace ringkv::backup {
 struct CatalogEntry {
   BackupInfo info;  // Its `damage` also covers the manifests of its ancestors.
   bool has_manifest = false;
+  bool moment_is_off = false;  // as in Manifest
 };
 
 // Oldest first, so a parent comes before its children.

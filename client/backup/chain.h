@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,13 +31,21 @@ struct Chain {
 // Reads only manifests.
 Result<Chain> read_chain(const Directory& directory, const std::string& id);
 
-// Reads every byte of the chain: checksums, order, counts and content digest.
+// What a verification reads beyond the files' checksums.
+struct Thoroughness {
+  bool reads_lines = true;  // It checks their order, their number and the content digest.
+  // If it is set and the chain has other buckets too, only this one's values are parsed. The content digest
+  // is then left unchecked.
+  std::optional<std::string> bucket = {};
+};
+
 Result<VerifyReport> verify_chain(const Directory& directory, const std::string& id,
-                                  const BackupProgressCallback& on_progress);
+                                  const BackupProgressCallback& on_progress,
+                                  const Thoroughness& thoroughness = {});
 
 // Verifies a backup that the directory has. Any damage fails the call with CORRUPTION.
 Result<Chain> verified_chain(const Directory& directory, const std::string& id,
-                             const BackupProgressCallback& on_progress);
+                             const BackupProgressCallback& on_progress, const Thoroughness& thoroughness);
 
 // A call returns this status when its progress callback has returned false.
 inline Status stopped_by_caller() { return unavailable("the progress callback has stopped the call"); }

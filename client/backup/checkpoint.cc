@@ -25,7 +25,8 @@ Result<Manifest> read_checkpoint(const Directory& directory, const std::string& 
 
 // An interrupted full backup goes on even where an incremental one would do.
 bool can_become(const Manifest& begun, const Manifest& wanted, const BackupOptions& options) {
-  return !begun.slices.empty() && has_same_buckets(begun.buckets, wanted.buckets) &&
+  return !begun.slices.empty() && begun.format() == wanted.format() &&
+         has_same_buckets(begun.buckets, wanted.buckets) &&
          (begun.parent.empty() || begun.parent_sha256 == wanted.parent_sha256) &&
          !(options.strict && begun.degraded) && options.moment != BackupMoment::kRequire;
 }
@@ -35,7 +36,8 @@ Status forget_damaged_slices(const std::string& folder, const BackupOptions& opt
   for (uint32_t index = 0; index < kSlices; ++index) {
     if (!manifest.slices.contains(index)) continue;
     const std::optional<SliceFile>& file = manifest.slices.at(index).file;
-    Status status = file ? checksums.check_file(folder + '/' + file_name_of(index), *file) : Status();
+    Status status =
+        file ? checksums.check_file(folder + '/' + file_name_of(index, manifest.format()), *file) : Status();
     if (!status.ok() && status.code() != StatusCode::kCorruption) return status;
     if (!status.ok()) manifest.slices.erase(index);
   }

@@ -1,11 +1,9 @@
 #include "client/backup/cluster_survey.h"
 
-#include <bit>
 #include <chrono>
 #include <map>
 #include <thread>
 
-#include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "client/api/admin/counted.h"
 #include "client/backup/chain.h"
@@ -22,7 +20,6 @@ SurveyOptions survey_request(const BackupOptions& options, const std::string& me
   return {.node = member,
           .all_buckets = !options.bucket,
           .bucket = options.bucket.value_or(""),
-          .digests = !member.empty(),
           .timeout = options.timeout};
 }
 
@@ -30,29 +27,6 @@ SurveyOptions survey_request(const BackupOptions& options, const std::string& me
 bool pause_survey(const BackupOptions& options, std::string_view phase) {
   std::this_thread::sleep_for(kSurveyPause);
   return !options.on_progress || options.on_progress({phase});
-}
-
-// An export may read any of the owners, so all of them must agree. While the ring changes, it is uncertain
-// who they are.
-std::vector<std::string> agreed_digests(const Survey& newest, const std::map<std::string, Survey>& answers) {
-  std::vector<std::string> digests(newest.partitions);
-  std::vector<uint32_t> agreeing(newest.partitions);
-  std::vector<bool> is_disputed(newest.partitions);
-  for (const auto& [member, answer] : answers) {
-    if (answer.ring_is_changing || answer.partitions != newest.partitions)
-      return std::vector<std::string>(newest.partitions);
-    for (size_t i = 0; i < answer.digested_partitions.size(); ++i) {
-      const uint32_t partition = answer.digested_partitions[i];
-      if (partition >= newest.partitions) continue;
-      const std::string digest = answer.digests.substr(i * kPartitionDigestBytes, kPartitionDigestBytes);
-      if (agreeing[partition]++ == 0) digests[partition] = digest;
-      if (digests[partition] != digest) is_disputed[partition] = true;
-    }
-  }
-  for (uint32_t partition = 0; partition < newest.partitions; ++partition) {
-    if (is_disputed[partition] || agreeing[partition] < newest.owners) digests[partition].clear();
-  }
-  return digests;
 }
 
 ClusterSurvey sum_of(const Survey& first, const std::map<std::string, Survey>& answers) {
@@ -70,7 +44,7 @@ ClusterSurvey sum_of(const Survey& first, const std::map<std::string, Survey>& a
     if (!answers.contains(member.name)) sum.silent_members.push_back(member.name);
   }
   sum.buckets = newest->buckets;
-  sum.digests = agreed_digests(*newest, answers);
+  sum.epoch = newest->epoch;
   return sum;
 }
 
@@ -94,8 +68,6 @@ Result<Survey> survey_any_member(Store& store, const BackupOptions& options) {
   const auto start = std::chrono::steady_clock::now();
   while (true) {
     Result<Survey> survey = WholeKeys(store).survey(survey_request(options, ""));
-    if (survey.ok() && (!std::has_single_bit(survey->partitions) || survey->partitions > kPartitionsMax))
-      return corruption(cat("the node says that its ring has ", survey->partitions, " partitions"));
     if (survey.ok() ||
         std::chrono::steady_clock::now() - start >= patience_with(survey.status(), options.timeout))
       return survey;

@@ -7,6 +7,8 @@
 
 #include "client/api/calls/start_thread.h"
 #include "client/backup/checkpoint.h"
+#include "client/backup/compared_copy.h"
+#include "client/backup/listed_copy.h"
 
 namespace ringkv::backup {
 namespace {
@@ -78,8 +80,9 @@ void CopyRun::copy_slices() {
     const uint32_t index = slices_left_.back();
     slices_left_.pop_back();
     lock.unlock();
-    SliceCopy copy(pages_, plan_, index, shares_done_[index]);
-    Result<Slice> slice = copy.run();
+    SliceMerge merge(pages_, plan_, index, shares_done_[index]);
+    Result<Slice> slice = plan_.format < kThirdFormat ? copy_by_listing(pages_, plan_, merge)
+                                                      : copy_by_fingerprints(pages_, plan_, merge);
     lock.lock();
     if (!slice.ok()) {
       fail(slice.status());
@@ -87,11 +90,10 @@ void CopyRun::copy_slices() {
     }
     shares_done_[index] = 1;
     manifest_.slices.emplace(index, *std::move(slice));
-    written_partitions_.insert(copy.written_partitions().begin(), copy.written_partitions().end());
     const std::string degraded = pages_.degraded();
     manifest_.degraded = manifest_.degraded || !degraded.empty();
     add_warning(degraded, manifest_);
-    add_warning(copy.warning(), manifest_);
+    add_warning(merge.warning(), manifest_);
   }
   --threads_running_;
   thread_ended_.notify_one();

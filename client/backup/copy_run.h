@@ -9,11 +9,10 @@
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "client/backup/slice_copy.h"
+#include "client/backup/slice_merge.h"
 
 namespace ringkv::backup {
 
@@ -26,8 +25,6 @@ class CopyRun {
 
   // Adds the finished slices to the manifest, even if it fails.
   Status run(const Directory& directory, const BackupProgressCallback& on_progress);
-  // The partitions of the keys that were new or changed. Call it after run().
-  const std::set<uint32_t>& written_partitions() const { return written_partitions_; }
 
  private:
   void copy_slices();
@@ -42,7 +39,6 @@ class CopyRun {
   std::condition_variable thread_ended_;
   Manifest& manifest_;
   std::vector<uint32_t> slices_left_;  // the next one is at the back
-  std::set<uint32_t> written_partitions_;
   size_t threads_running_ = 0;
   Status status_;
 };

@@ -19,7 +19,8 @@ Result<std::unique_ptr<Cut>> Cut::take(Store& store, std::chrono::milliseconds t
   const auto pins = [](const Cut& one) {
     return std::ranges::count(one.survey_.members, true, &SurveyedMember::up);
   };
-  for (int tries = 1;; ++tries) {
+  const auto turn_awaited_until = std::chrono::steady_clock::now() + backup::kCutTurnAwaitedFor;
+  for (int tries = 0;;) {
     const Result<CutReport> report = backup::cut_report_from(await_reply(store, [&](auto done) {
       store.submit({ClientCut{}, timeout_from(timeout)}, std::move(done));
     }));
@@ -29,13 +30,16 @@ Result<std::unique_ptr<Cut>> Cut::take(Store& store, std::chrono::milliseconds t
       if (Status status = start_thread(next->renewer_, "the cut ", renew); !status.ok()) return status;
       if (!cut || pins(*next) >= pins(*cut)) cut = std::move(next);
     }
-    if (!backup::wants_another_cut(report, tries)) {
+    // A degraded cut of its own may be the pin that it would wait for.
+    const bool awaits_turn = !cut && report.status().reason() == StatusReason::kCutBusy &&
+                             std::chrono::steady_clock::now() < turn_awaited_until;
+    if (!awaits_turn && !backup::wants_another_cut(report, ++tries)) {
       if (cut) return cut;
       return report.status();
     }
     // Two clients that have begun together would otherwise split the members between them again.
-    std::this_thread::sleep_for(backup::kCutTryPause +
-                                std::chrono::milliseconds(std::random_device()() % 200));
+    std::this_thread::sleep_for(
+        backup::kCutTryPause + std::chrono::milliseconds(std::random_device()() % (awaits_turn ? 500 : 200)));
   }
 }
 

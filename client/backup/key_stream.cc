@@ -6,10 +6,6 @@ namespace ringkv::backup {
 namespace {
 
 constexpr size_t kStreamHeldBytesMax = size_t{4} << 20;
-// A node serves no client while it builds a page, so pages are small.
-constexpr size_t kStreamPageBytes = size_t{64} << 10;
-constexpr size_t kStreamPageKeysMax = 128;
-constexpr uint32_t kStreamFirstPageKeys = 32;
 
 }  // namespace
 
@@ -25,7 +21,7 @@ KeyStream::KeyStream(PageReader& pages, const std::vector<std::string>& buckets,
     buckets_.push_back({{.bucket = name,
                          .first_token = first_token,
                          .last_token = last_token,
-                         .limit = kStreamFirstPageKeys,
+                         .limit = kFirstPageKeys,
                          .values = values,
                          .first_key = name == first.bucket ? first.key : ""}});
   }
@@ -56,7 +52,7 @@ Result<std::optional<StreamedKey>> KeyStream::next() {
 }
 
 Status KeyStream::read_page(Bucket& bucket) {
-  Result<ExportPage> page = pages_.read(bucket.request);
+  Result<SelectedPage> page = pages_.read(bucket.request);
   if (!page.ok()) return page.status();
   bucket.has_ended = page->after.empty();
   bucket.request.after = std::move(page->after);
@@ -64,8 +60,7 @@ Status KeyStream::read_page(Bucket& bucket) {
   if (bucket.held.empty()) return {};
   std::reverse(bucket.held.begin(), bucket.held.end());
   for (const ExportedKey& exported : bucket.held) bucket.held_bytes += bytes_of(exported);
-  const size_t fitting = std::min(kStreamPageBytes, share_bytes_) * bucket.held.size() / bucket.held_bytes;
-  bucket.request.limit = static_cast<uint32_t>(std::clamp<size_t>(fitting, 1, kStreamPageKeysMax));
+  bucket.request.limit = page_keys_after(bucket.held.size(), bucket.held_bytes, share_bytes_);
   return {};
 }
 

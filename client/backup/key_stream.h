@@ -1,7 +1,8 @@
 // Streams the cluster's live keys in a range of tokens, in order of token, bucket and key.
 //
-// An export reads one bucket, so this merges a stream for each. Their pages share a fixed amount of memory.
-// A bucket gives up the keys that exceed its share, and reads them again when their turn has come.
+// An export without fingerprints reads one bucket, so this merges a stream for each. Their pages share a
+// fixed amount of memory. A bucket gives up the keys that exceed its share, and reads them again when their
+// turn has come.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +18,6 @@
 #include "client/backup/page_reader.h"
 
 namespace ringkv::backup {
-
-struct StreamedKey {
-  LineHead head;
-  WholeKey whole;
-};
 
 class KeyStream {
  public:

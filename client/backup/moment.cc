@@ -30,13 +30,9 @@ bool wants_another_cut(const Result<CutReport>& report, int tries) {
 ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
                             const std::optional<std::string>& bucket) {
   ClusterSurvey survey{before.cluster_id, planted(Plant::kBucketsBeforeCut) ? before.buckets : cut.buckets,
-                       std::vector<std::string>(before.digests.size())};
+                       cut.epoch};
   std::erase_if(survey.buckets,
                 [&](const SurveyedBucket& one) { return bucket && one.settings.name != *bucket; });
-  for (size_t i = 0; i < cut.digested_partitions.size(); ++i) {
-    if (const uint32_t partition = cut.digested_partitions[i]; partition < survey.digests.size())
-      survey.digests[partition] = cut.digests.substr(i * kPartitionDigestBytes, kPartitionDigestBytes);
-  }
   for (const SurveyedMember& member : cut.members) {
     survey.hints += member.hints_for;
     const bool was_silent = std::ranges::count(before.silent_members, member.name) > 0;
@@ -48,17 +44,6 @@ ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
 
 bool PageSources::is_one_moment() const {
   return !cuts.contains(0) && (cuts.size() == 1 || planted(Plant::kMixCuts));
-}
-
-// The digests of a live parent were not read together with its keys, and say nothing of intents.
-bool PageSources::trusts_digests(bool parent_is_one_moment) const {
-  return parent_is_one_moment || !is_one_moment() || planted(Plant::kTrustLiveParent);
-}
-
-void PageSources::clear_digests_with_intents(std::vector<std::string>& digests) const {
-  for (const uint32_t partition : partitions_with_intents) {
-    if (partition < digests.size() && !planted(Plant::kDigestWithIntent)) digests[partition].clear();
-  }
 }
 
 }  // namespace ringkv::backup

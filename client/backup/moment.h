@@ -11,6 +11,8 @@
 namespace ringkv::backup {
 
 inline constexpr int kCutTriesMax = 3;
+// A client waits this long for its turn while others take or keep moments. Those tries don't count.
+inline constexpr std::chrono::seconds kCutTurnAwaitedFor{60};
 inline constexpr std::chrono::seconds kCutTryPause{1};  // A member allows one hold a second.
 inline constexpr std::chrono::seconds kCutRenewalEvery{10};
 
@@ -25,13 +27,8 @@ ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
 // What the pages of one backup were read from.
 struct PageSources {
   std::set<uint64_t> cuts;  // 0 stands for the live cluster. It begins with the source of the survey.
-  std::set<uint32_t> partitions_with_intents = {};
 
   bool is_one_moment() const;
-  // Whether a partition may be skipped if it has the digest that the parent has recorded.
-  bool trusts_digests(bool parent_is_one_moment) const;
-  // An intent's slot can change the key's value, and lies in another partition.
-  void clear_digests_with_intents(std::vector<std::string>& digests) const;
 };
 
 }  // namespace ringkv::backup

@@ -9,6 +9,9 @@ namespace ringkv::backup {
 namespace {
 
 constexpr size_t kExportedPartOverhead = 48;
+// A node serves no client while it builds a page, so pages are small.
+constexpr size_t kBackupPageBytes = size_t{64} << 10;
+constexpr size_t kBackupPageKeysMax = 128;
 constexpr std::chrono::milliseconds kPageRetryPauseMin{20};
 constexpr std::chrono::milliseconds kPageRetryPauseMax{1000};
 // Time without reading earns the right to read faster, but only for this long.
@@ -24,6 +27,11 @@ size_t bytes_of(const ExportedKey& exported) {
   for (const Sibling& sibling : whole.siblings) bytes += sibling.value.size();
   for (const ValueEntry& entry : whole.entries) bytes += entry.name.size() + entry.value.size();
   return bytes;
+}
+
+uint32_t page_keys_after(size_t keys, size_t bytes, size_t page_bytes_max) {
+  const size_t fitting = std::min(kBackupPageBytes, page_bytes_max) * keys / bytes;
+  return static_cast<uint32_t>(std::clamp<size_t>(fitting, 1, kBackupPageKeysMax));
 }
 
 std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout) {
@@ -44,7 +52,7 @@ Status refuse_degraded(const std::string& reason) {
   return unavailable(cat("no backup was made, because it would be degraded: ", reason));
 }
 
-Result<ExportPage> PageReader::read(ExportOptions request) {
+Result<SelectedPage> PageReader::read(ExportOptions request, const SharedSelection& selection) {
   request.all_acknowledged = true;
   request.allow_ordered = true;
   request.timeout = options_.timeout;
@@ -52,7 +60,7 @@ Result<ExportPage> PageReader::read(ExportOptions request) {
   request.cut = cut_ ? cut_->id() : CutId();
   sources_.cuts.insert(request.cut.number);
   lock.unlock();
-  Result<ExportPage> page = read_patiently(request);
+  Result<SelectedPage> page = read_patiently(request, selection);
   if (Status status = page.ok() ? count(*page) : Status(); !status.ok()) return status;
   if (page.ok() || request.cut.number == 0 || options_.moment == BackupMoment::kRequire) return page;
   lock.lock();
@@ -60,22 +68,33 @@ Result<ExportPage> PageReader::read(ExportOptions request) {
   if (lost) cut_loss_ = page.status();
   lock.unlock();
   lost.reset();  // This waits for the keeper.
-  return read(std::move(request));
+  return read(std::move(request), selection);
 }
 
-Result<ExportPage> PageReader::read_patiently(const ExportOptions& request) {
+Result<SelectedPage> PageReader::read_once(const ExportOptions& request, const SharedSelection& selection) {
+  if (selection)
+    return selected_page_from(
+        BackupRequests::ask(store_, selected_export(request, selection), request.timeout));
+  Result<ExportPage> page = WholeKeys(store_).export_page(request);
+  if (!page.ok()) return page.status();
+  return SelectedPage{*std::move(page)};
+}
+
+Result<SelectedPage> PageReader::read_patiently(const ExportOptions& request,
+                                                const SharedSelection& selection) {
   const Clock::time_point start = Clock::now();
   Clock::time_point cut_deadline = Clock::time_point::max();
   for (auto pause = kPageRetryPauseMin;; pause = std::min(2 * pause, kPageRetryPauseMax)) {
     if (Status status = check(); !status.ok()) return status;
-    Result<ExportPage> page = keys_.export_page(request);
+    Result<SelectedPage> page = read_once(request, selection);
     if (page.ok()) return page;
     if (request.cut.number != 0 && page.status().code() != StatusCode::kOverloaded)
       cut_deadline = std::min(cut_deadline, Clock::now() + kCutUnavailableMax);
     if (page.status().reason() == StatusReason::kCutLost || Clock::now() >= cut_deadline ||
         Clock::now() - start >= patience_with(page.status(), options_.timeout)) {
-      const std::string bucket =
+      std::string bucket =
           request.bucket.empty() ? "the default bucket" : cat("the bucket ", display_key(request.bucket));
+      if (selection && selection->all_buckets) bucket = "the buckets";
       // The fault lies with the cluster and not with the caller, even if it is a key that is too large.
       const bool keeps_code =
           page.status().code() == StatusCode::kForbidden || page.status().code() == StatusCode::kCorruption;
@@ -94,8 +113,6 @@ Status PageReader::count(const ExportPage& page) {
   bytes_read_ += bytes;
   std::unique_lock lock(mutex_);
   if (degraded_.empty()) degraded_ = page.degraded;
-  for (const uint32_t partition : page.partitions_with_intents)
-    sources_.partitions_with_intents.insert(partition);
   if (options_.bytes_per_second == 0 || bytes == 0) return {};
   const std::chrono::duration<double> cost(static_cast<double>(bytes) /
                                            static_cast<double>(options_.bytes_per_second));

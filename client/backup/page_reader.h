@@ -9,6 +9,7 @@
 #include <mutex>
 #include <string>
 
+#include "client/backup/backup_requests.h"
 #include "client/backup/moment.h"
 #include "ringkv/backup.h"
 #include "ringkv/cut.h"
@@ -17,6 +18,10 @@ namespace ringkv::backup {
 
 // About what the key takes on the network and in memory.
 size_t bytes_of(const ExportedKey& exported);
+
+// The limit for the next page, from the size of the last one's keys.
+uint32_t page_keys_after(size_t keys, size_t bytes, size_t page_bytes_max = SIZE_MAX);
+inline constexpr uint32_t kFirstPageKeys = 32;
 
 // How long a request that keeps failing with this status is repeated. It is 0 if that can't help.
 std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout);
@@ -28,9 +33,10 @@ class PageReader {
  public:
   // If the cut is lost, it goes on with live reads, unless the options require a moment.
   PageReader(Store& store, const BackupOptions& options, std::unique_ptr<Cut> cut = nullptr)
-      : keys_(store), options_(options), cut_(std::move(cut)), sources_{{cut_ ? cut_->id().number : 0}} {}
+      : store_(store), options_(options), cut_(std::move(cut)), sources_{{cut_ ? cut_->id().number : 0}} {}
 
-  Result<ExportPage> read(ExportOptions request);
+  // Without a selection, the page has neither buckets nor changed tokens.
+  Result<SelectedPage> read(ExportOptions request, const SharedSelection& selection = nullptr);
 
   // From now on, check() and read() fail, and a read that is pausing returns at once.
   void stop();
@@ -47,11 +53,12 @@ class PageReader {
  private:
   using Clock = std::chrono::steady_clock;
 
-  Result<ExportPage> read_patiently(const ExportOptions& request);
+  Result<SelectedPage> read_once(const ExportOptions& request, const SharedSelection& selection);
+  Result<SelectedPage> read_patiently(const ExportOptions& request, const SharedSelection& selection);
   Status count(const ExportPage& page);
   void pause_until(Clock::time_point time);
 
-  WholeKeys keys_;
+  Store& store_;
   const BackupOptions& options_;
 
   mutable std::mutex mutex_;

@@ -50,8 +50,15 @@ class IntactCheck {
 // What the newer backups of one cluster and choice of buckets amount to.
 struct KeptOfSeries {
   uint32_t counted = 0;
-  bool has_complete = false;  // One of those that count is not degraded.
-  std::string completed;      // This backup counts as one with the last that has counted.
+  bool has_complete = false;   // One of those that count is not degraded.
+  std::string completed = {};  // This backup counts as one with the last that has counted.
+  bool lacks_moment = false;   // The newest one has wanted a moment, and none of those that count has one.
+
+  // Returns why this backup stays although enough newer ones count. It is empty if nothing speaks for it.
+  std::string_view merit_of(const BackupInfo& info) const {
+    if (!has_complete && !info.degraded) return "the newest complete backup";
+    return lacks_moment && info.one_moment ? "the newest backup with a moment" : "";
+  }
 };
 
 // Returns why a backup doesn't count, or an empty string if it does. Such a backup stays until enough newer
@@ -76,17 +83,21 @@ Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions&
   std::set<std::string> needed;
   for (auto entry = catalog->rbegin(); entry != catalog->rend(); ++entry) {
     const BackupInfo& info = entry->info;
+    const std::pair series(info.cluster_id, info.bucket);
+    if (entry->has_manifest)
+      kept_of_series.try_emplace(series, KeptOfSeries{.lacks_moment = !entry->moment_is_off});
     if (!entry->has_manifest) {
       plan.warnings.push_back(cat(info.id, " is left alone, because it is unknown what it holds (",
                                   info.damage, "); remove its folder if you don't need it"));
-    } else if (KeptOfSeries& kept = kept_of_series[{info.cluster_id, info.bucket}];
-               kept.counted < options.keep || (!kept.has_complete && !info.degraded)) {
+    } else if (KeptOfSeries& kept = kept_of_series[series];
+               kept.counted < options.keep || !kept.merit_of(info).empty()) {
       const Result<std::string> reason = reason_not_to_count(info, intact, now_ms);
       if (!reason.ok()) return reason.status();
       if (reason->empty()) {
         if (info.id != kept.completed && kept.counted++ >= options.keep)
-          plan.warnings.push_back(info.id + " is kept too, because it is the newest complete backup");
+          plan.warnings.push_back(cat(info.id, " is kept too, because it is ", kept.merit_of(info)));
         kept.has_complete |= !info.degraded;
+        kept.lacks_moment &= !info.one_moment;
         kept.completed = info.completes;
       } else {
         plan.warnings.push_back(cat(info.id, " ", *reason));

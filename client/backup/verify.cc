@@ -17,17 +17,24 @@ namespace {
 // Reads the lines of a chain whose manifests are intact.
 class ContentCheck {
  public:
-  ContentCheck(const Chain& chain, const BackupProgressCallback& on_progress)
-      : chain_(chain), on_progress_(on_progress), keys_total_(info_of(chain.newest()).keys) {}
+  ContentCheck(const Chain& chain, const BackupProgressCallback& on_progress,
+               const std::optional<std::string>& bucket)
+      : chain_(chain),
+        on_progress_(on_progress),
+        keys_total_(info_of(chain.newest()).keys),
+        bucket_(bucket) {}
 
   // Fails only for other reasons than damage.
   Status check(uint32_t slice, std::vector<BackupDamage>& damage) {
     SliceReader reader(chain_, slice);
     SliceDigest digest;
+    uint64_t skipped = 0;
     while (const LineHead* head = reader.next()) {
-      const Result<WholeKey> whole = reader.read_value();
+      const bool is_skipped = bucket_ && head->position.bucket != *bucket_;
+      const Result<WholeKey> whole = is_skipped ? WholeKey() : reader.read_value();
       if (!whole.ok()) break;
-      digest.add(head->position.bucket, *whole);
+      skipped += is_skipped ? 1 : 0;
+      if (!is_skipped) digest.add(head->position.bucket, *whole);
       if (!count(*whole)) return stopped_by_caller();
     }
     const SliceState found = digest.finish();
@@ -35,10 +42,11 @@ class ContentCheck {
     if (!reader.status().ok()) {
       if (reader.status().code() != StatusCode::kCorruption) return reader.status();
       damage.push_back(reader.damage());
-    } else if (found.keys != recorded.keys || found.digest != recorded.digest) {
+    } else if (found.keys + skipped != recorded.keys || (skipped == 0 && found.digest != recorded.digest)) {
       damage.push_back({chain_.newest().id + "/manifest.json",
                         cat("its content digest and its count of ", recorded.keys, " keys don't match the ",
-                            found.keys, " keys in the chain's files ", file_name_of(slice))});
+                            found.keys + skipped, " keys in the chain's files ",
+                            file_name_of(slice, chain_.newest().format()))});
     }
     return {};
   }
@@ -59,6 +67,7 @@ class ContentCheck {
   const Chain& chain_;
   const BackupProgressCallback& on_progress_;
   const uint64_t keys_total_;
+  const std::optional<std::string>& bucket_;
   uint64_t keys_ = 0;
   uint64_t bytes_ = 0;
 };
@@ -76,13 +85,14 @@ std::vector<std::string> backups_that_need(const std::string& file,
 }
 
 Result<std::vector<BackupDamage>> find_damage(const Directory& directory, const Chain& chain,
-                                              const BackupProgressCallback& on_progress) {
+                                              const BackupProgressCallback& on_progress,
+                                              const Thoroughness& thoroughness) {
   Result<std::vector<BackupDamage>> damage = check_checksums(directory, chain, on_progress);
-  if (!damage.ok() || !chain.damage.empty()) return damage;
-  ContentCheck content(chain, on_progress);
+  if (!damage.ok() || !chain.damage.empty() || !thoroughness.reads_lines) return damage;
+  ContentCheck content(chain, on_progress, thoroughness.bucket);
   for (uint32_t slice = 0; slice < kSlices; ++slice) {
-    const auto is_of_slice = [slice](const BackupDamage& one) {
-      return one.file.ends_with(file_name_of(slice));
+    const auto is_of_slice = [&](const BackupDamage& one) {
+      return one.file.ends_with(file_name_of(slice, chain.newest().format()));
     };
     if (std::any_of(damage->begin(), damage->end(), is_of_slice)) continue;
     if (Status status = content.check(slice, *damage); !status.ok()) return status;
@@ -93,10 +103,11 @@ Result<std::vector<BackupDamage>> find_damage(const Directory& directory, const 
 }  // namespace
 
 Result<VerifyReport> verify_chain(const Directory& directory, const std::string& id,
-                                  const BackupProgressCallback& on_progress) {
+                                  const BackupProgressCallback& on_progress,
+                                  const Thoroughness& thoroughness) {
   const Result<Chain> chain = read_chain(directory, id);
   if (!chain.ok()) return chain.status();
-  Result<std::vector<BackupDamage>> damage = find_damage(directory, *chain, on_progress);
+  Result<std::vector<BackupDamage>> damage = find_damage(directory, *chain, on_progress, thoroughness);
   if (!damage.ok()) return damage.status();
   VerifyReport report{.backup = chain->manifests.empty() ? BackupInfo{id} : info_of(chain->newest()),
                       .damage = *std::move(damage)};
@@ -114,8 +125,8 @@ Result<VerifyReport> verify_chain(const Directory& directory, const std::string&
 }
 
 Result<Chain> verified_chain(const Directory& directory, const std::string& id,
-                             const BackupProgressCallback& on_progress) {
-  const Result<VerifyReport> report = verify_chain(directory, id, on_progress);
+                             const BackupProgressCallback& on_progress, const Thoroughness& thoroughness) {
+  const Result<VerifyReport> report = verify_chain(directory, id, on_progress, thoroughness);
   if (Status status = report.ok() ? report->status() : report.status(); !status.ok()) return status;
   Result<Chain> chain = read_chain(directory, id);
   if (chain.ok() && !chain->damage.empty()) return VerifyReport{{id}, {}, 0, 0, chain->damage}.status();
@@ -141,7 +152,8 @@ Result<VerifyReport> verify_backup(const std::string& directory, const VerifyOpt
   if (!opened.ok()) return opened.status();
   const Result<std::string> id = opened->choose(options.id);
   if (!id.ok()) return id.status();
-  Result<VerifyReport> report = backup::verify_chain(*opened, *id, options.on_progress);
+  Result<VerifyReport> report =
+      backup::verify_chain(*opened, *id, options.on_progress, {.reads_lines = !options.checksums_only});
   if (!report.ok() || !options.id.empty()) return report;
   const Result<std::vector<std::string>> others = backup::unverified_series(*opened);
   if (!others.ok()) return others.status();

@@ -381,8 +381,9 @@ struct SurveyedBucket {
 
 struct SurveyedMember {
   std::string name;
-  bool up = false;         // The surveyed node can reach it.
-  uint64_t hints_for = 0;  // that the surveyed node holds for it
+  bool up = false;  // The surveyed node can reach it.
+  // The surveyed node holds these for it. Hints that are known not to have counted towards W are left out.
+  uint64_t hints_for = 0;
 };
 
 // What a backup must know of the cluster, as one node sees it.

@@ -49,7 +49,7 @@ struct BackupInfo {
 };
 
 enum class BackupMoment : uint8_t {
-  kPrefer,   // Warns if there is no moment. After a lost moment or an interruption, it adds a second backup.
+  kPrefer,   // Warns if there is no moment, and then tries to add a second backup that has one.
   kRequire,  // Fails with UNAVAILABLE if there is no moment. It never continues an interrupted backup.
   kOff,      // Pauses no writes.
 };
@@ -102,6 +102,9 @@ struct BackupDamage {
 struct VerifyOptions {
   std::string id = {};  // empty: the newest backup
   BackupProgressCallback on_progress = {};
+  // Compares the files with their checksums, and parses no line. That finds whatever has happened to a file
+  // since it was written.
+  bool checksums_only = false;
 };
 
 struct VerifyReport {
@@ -164,7 +167,8 @@ struct PruneOptions {
 };
 
 // Keeps the newest `keep` intact backups of each cluster and choice of buckets, with all that they rest on.
-// It also keeps the newest one that is intact and not degraded. It removes the other ones.
+// It also keeps the newest intact one that is not degraded, and the newest with a moment. That one may go if
+// the newest backup was made with BackupMoment::kOff. It removes the other ones.
 Result<PruneReport> prune_backups(const std::string& directory, const PruneOptions& options);
 
 // The documents of `kvctl backup … --json`.

@@ -13,6 +13,10 @@ namespace ringkv {
 Result<BackupReport> create_unnoted_backup(Store& store, const std::string& directory,
                                            const BackupOptions& options = {});
 
+// Tells the cluster that a backup of all buckets is being tried, so that an alert can notice if none ever
+// works. The calls that create a backup do this themselves. Failures are ignored.
+void note_backup_attempt(Store& store, const BackupOptions& options = {});
+
 // Tells the cluster of a backup, unless that has only one bucket. A failure is added to the backup's
 // warnings.
 void note_backup(Store& store, BackupInfo& backup, const BackupOptions& options = {});

@@ -65,6 +65,7 @@ enum class StatusReason : uint8_t {
   kNoSuchIndex = 24,        // The scan names an index that its bucket doesn't have.
   kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
   kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.
+  kCutBusy = 27,            // Other clients are taking or keeping moments. Try again in a second.
 };
 
 class [[nodiscard]] Status {

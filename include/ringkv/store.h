@@ -467,6 +467,7 @@ class Store {
 
  private:
   friend class Admin;
+  friend class BackupRequests;
   friend class Cut;
   friend class WholeKeys;
   // Hands one request over; the callback gets the reply or why there is none.

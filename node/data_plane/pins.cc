@@ -32,8 +32,10 @@ void Pins::on(NodeId from, const PinRequest& request, Moment moment, MessageOutb
 Status Pins::check_may_hold(Time now) const {
   if (is_closed_ || parts_.store.has_noted_loss()) return unavailable("is closing its store");
   if (!parts_.puts_refused.empty()) return unavailable("has a full disk");
-  if (is_holding() || now < next_hold_at_) return unavailable("allows one moment a second");
-  if (pins_.size() >= kPinsMax) return unavailable(cat("already keeps ", kPinsMax, " moments"));
+  if (is_holding() || now < next_hold_at_)
+    return unavailable("allows one moment a second").with_reason(StatusReason::kCutBusy);
+  if (pins_.size() >= kPinsMax)
+    return unavailable(cat("already keeps ", kPinsMax, " moments")).with_reason(StatusReason::kCutBusy);
   return {};
 }
 
@@ -54,7 +56,8 @@ void Pins::pin_engine(MessageOutbox& outbox) {
   held_->rows = parts_.store.bucket_map().table();
   held_->reply.pin = numbers_.next();
   outbox.send(held_->keeper, PinReply(held_->reply));
-  for (const auto& [intended, count] : parts_.hints.counts()) held_->reply.hints[intended] = count.hints;
+  for (const auto& [intended, count] : parts_.hints.counts())
+    held_->reply.hints[intended] = parts_.hints.counted_for(intended);
 }
 
 void Pins::end_hold() {

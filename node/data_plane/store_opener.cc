@@ -97,6 +97,16 @@ uint64_t number_from(std::string_view digits) {
   return number;
 }
 
+Result<BackupTimes> read_backup_times(Engine& engine) {
+  BackupTimes times;
+  for (const BackupTimeKind& kind : kBackupTimeKinds) {
+    const Result<std::string> digits = read_meta(engine, kind.stored_key);
+    if (!digits.ok()) return digits.status();
+    times.*kind.time = number_from(*digits);
+  }
+  return times;
+}
+
 Result<uint64_t> next_generation(Engine& engine) {
   const Result<std::string> last = read_meta(engine, kGenerationKey);
   if (!last.ok()) return last.status();
@@ -240,8 +250,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!buckets_erased.ok()) return buckets_erased.status();
   Result<std::string> damage = read_meta(engine, kDamageKey);
   if (!damage.ok()) return damage.status();
-  const Result<std::string> last_backup = read_meta(engine, kLastBackupKey);
-  if (!last_backup.ok()) return last_backup.status();
+  const Result<BackupTimes> backups = read_backup_times(engine);
+  if (!backups.ok()) return backups.status();
   Result<std::string> abandoned_writes = read_meta(engine, kAbandonedWritesKey);
   if (!abandoned_writes.ok()) return abandoned_writes.status();
   const Result<std::string> ballot_ceiling = read_meta(engine, kBallotCeilingKey);
@@ -272,7 +282,7 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .log_damage = std::move(opened.log_damage),
                      .lost = std::move(opened.lost),
                      .damage = *std::move(damage),
-                     .last_backup_ms = number_from(*last_backup),
+                     .backups = *backups,
                      .abandoned_writes_record = *std::move(abandoned_writes),
                      .past_boots = std::move(past_boots),
                      .ballot_ceiling = number_from(*ballot_ceiling),

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "base/ring/backup_times.h"
 #include "base/ring/ring_description.h"
 #include "gossip/greeting.h"
 #include "replication/index/build_state.h"
@@ -51,7 +52,7 @@ struct OpenedStore {
   LostRanges lost;         // what this opening had to give up; all that follows from it is on disk
   // While it isn't whole after such a loss: which files were damaged, for people. Else empty.
   std::string damage;
-  uint64_t last_backup_ms = 0;
+  BackupTimes backups = {};
   std::string abandoned_writes_record = {};
   std::vector<PastBoot> past_boots = {};  // for its greetings
   HybridTime ballot_ceiling = 0;

@@ -141,12 +141,17 @@ bool begins_dump(const ClientRequest& request) {
   if (scan->reads_index() ? !scan->index.equal.empty() || !scan->from.empty() || !scan->until.empty()
                           : scan->has_range_options())
     return false;
+  // A backup finds its lists of tokens by a comparison, which is audited.
+  if (scan->selection() != nullptr && scan->selection()->mode == ScanSelection::Mode::kTokens) return false;
   return !scan->exported || scan->exported->first_token != scan->exported->last_token;
 }
 
 AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
   AuditSubject subject = visit_body([](const auto& body) { return subject_for(body); }, request.body);
   subject.action = audit_action_of(request);
+  if (const auto* scan = std::get_if<ClientScan>(&request.body);
+      scan != nullptr && scan->selection() != nullptr && scan->selection()->all_buckets)
+    subject.target = "*";
   if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_atomic()) {
     subject.target.clear();
     for (const EncodedEntry& entry : atomic_entries(*put))

@@ -176,7 +176,7 @@ PeerState ClusterMember::own_state() const {
   state.forgetful = is_forgetful();
   state.release = settings_.release;
   state.unused_labels = unused_labels(settings_.labels, ring().description(), settings_.self.node);
-  state.last_backup_ms = last_backup_ms_;
+  state.backups = backups_;
   // Only announce_fitness() changes these.
   state.fitness = gossip_ == nullptr ? Fitness::kStarting : gossip_->own().fitness;
   if (gossip_ != nullptr) state.released_boots = gossip_->own().released_boots;
@@ -187,9 +187,8 @@ void ClusterMember::add_to(Metrics& metrics) const {
   metrics.gauge("node.generation", greetings_.generation(), "Grows with every start of this node.");
   metrics.gauge("members.unreachable", view_.unreachable.size(),
                 "Members that this node can't send requests to.");
-  metrics.gauge(
-      "backup.last_started_s", last_backup_ms_ / 1000,
-      "When the latest finished backup of all buckets began, in seconds since 1970; 0 if there is none.");
+  for (const BackupTimeKind& kind : kBackupTimeKinds)
+    metrics.gauge(kind.statistic, backups_.*kind.time / 1000, kind.help);
   metrics.counter("members.suspected", detector_->statistics().suspected,
                   "Times that a member was suspected of being down.");
   metrics.counter("members.refuted", detector_->statistics().refuted, "Suspicions that were refuted.");
@@ -524,22 +523,27 @@ void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
 }
 
 // The time comes from the client's clock, which may be ahead.
-void ClusterMember::note_backup(uint64_t started_at_ms) {
+void ClusterMember::note_backup(BackupTimes noted) {
   const ClusterTime time = cluster_time();
-  keep_backup_time(std::min(started_at_ms, time.now_ms()), time);
+  for (const BackupTimeKind& kind : kBackupTimeKinds)
+    noted.*kind.time = std::min(noted.*kind.time, time.now_ms());
+  keep_backup_times(noted, time);
 }
 
 // The latest time wins, unless it lies in the future. Such a time was recorded while the clocks were wrong,
 // and would hide all later backups. It is not taken from other members, and any other time replaces it.
-void ClusterMember::keep_backup_time(uint64_t started_at_ms, const ClusterTime& time) {
+void ClusterMember::keep_backup_times(const BackupTimes& heard, const ClusterTime& time) {
   const auto is_future = [&time](uint64_t time_ms) {
     return time_ms > time.now_ms() + ClusterClock::kSkewBoundMicros / 1000 &&
            !planted(Plant::kKeepFutureBackup);
   };
-  if (started_at_ms == 0 || is_future(started_at_ms)) return;
-  if (started_at_ms <= last_backup_ms_ && !is_future(last_backup_ms_)) return;
-  last_backup_ms_ = started_at_ms;
-  data_plane_.record({std::string(kLastBackupKey), std::to_string(started_at_ms)}, [] {});
+  for (const BackupTimeKind& kind : kBackupTimeKinds) {
+    const uint64_t heard_ms = heard.*kind.time;
+    uint64_t& kept_ms = backups_.*kind.time;
+    if (heard_ms == 0 || is_future(heard_ms) || (heard_ms <= kept_ms && !is_future(kept_ms))) continue;
+    kept_ms = heard_ms;
+    data_plane_.record({std::string(kind.stored_key), std::to_string(kept_ms)}, [] {});
+  }
 }
 
 // Who can't be reached takes nothing in, but may know a limit.
@@ -550,7 +554,7 @@ void ClusterMember::pace_transfers() {
     const PeerState* state = gossip_->find(member.node);
     if (state == nullptr) continue;
     transfer_limit_.hear(*state);
-    keep_backup_time(state->last_backup_ms, time);
+    keep_backup_times(state->backups, time);
     if (!view_.is_reachable(member.node)) continue;
     second.most_taken_in = std::max(second.most_taken_in, state->taken_in);
     if (state->bears == 0) continue;

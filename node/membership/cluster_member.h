@@ -53,7 +53,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
     MembershipRecords records;
     Duration auto_remove_after{};  // zero: it gives up nobody
     std::string release;           // the version that it reports
-    uint64_t last_backup_ms = 0;   // as found on disk
+    BackupTimes backups = {};      // as found on disk
     LabelsGiven labels = {};
   };
   struct Callbacks {
@@ -99,8 +99,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void end_roll_call(const Status& why) { roll_call_.end_all(why); }
   // Of all members; 0: none.
   void limit_transfers(uint64_t bytes_per_second);
-  // Keeps the start of a finished backup, unless a later one is known. Gossip tells the other members.
-  void note_backup(uint64_t started_at_ms);
+  // Keeps each of these times, unless a later one is known. Gossip tells the other members.
+  void note_backup(BackupTimes noted);
   // Adopts a ring that no majority has chosen (cluster_forcing.h), and sends it to all members.
   void impose_ring(std::string_view description, std::function<void()> on_disk);
 
@@ -151,7 +151,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void keep_older_copy();
   void keep_sync_progress();
   void announce_fitness();
-  void keep_backup_time(uint64_t started_at_ms, const ClusterTime& time);
+  void keep_backup_times(const BackupTimes& heard, const ClusterTime& time);
   void adopt(std::string_view description, std::function<void()> on_disk = {});
   void refuse_older_releases();
   void forget_removed(const std::vector<NodeId>& before);
@@ -196,7 +196,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   bool renewal_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way
   TransferLimit transfer_limit_;
-  uint64_t last_backup_ms_ = settings_.last_backup_ms;
+  BackupTimes backups_ = settings_.backups;
   Absences absences_;
   ClusterClock clock_;
   std::unique_ptr<FailureDetector> detector_;  // anew when the generation turns out to be too low

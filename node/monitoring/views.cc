@@ -111,7 +111,7 @@ ClusterStatus cluster_status(const Life& life, const ClusterMember& member, Node
   for (const Member& one : ring.waiting) status.waiting.push_back(one.name);
   const std::vector<Member>& members = ring.members;
   const PeerState own = member.own_state();
-  if (own.last_backup_ms != 0) status.last_backup_ms = own.last_backup_ms;
+  if (own.backups.finished_ms != 0) status.last_backup_ms = own.backups.finished_ms;
   status.retirement = retirement_status(life);
   std::vector<const PeerState*> hint_holders = {&own};
   status.voters = static_cast<uint32_t>(
@@ -217,12 +217,9 @@ Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurv
     if (request.all_buckets || settings[i].name == request.bucket)
       survey.buckets.push_back({settings[i], ring.buckets[i].generation});
   }
-  const auto& hints = life.hints().counts();
-  for (const Member& one : ring.members) {
-    const auto held = hints.find(one.node);
+  for (const Member& one : ring.members)
     survey.members.push_back(
-        {one.name, member.view().is_reachable(one.node), held == hints.end() ? 0 : held->second.hints});
-  }
+        {one.name, member.view().is_reachable(one.node), life.hints().counted_for(one.node)});
   ByteWriter digests(survey.digests);
   for (Partition partition = 0; request.digests && partition < survey.partitions; ++partition) {
     const std::vector<NodeId> owners = life.ring_view().owners_of(partition);

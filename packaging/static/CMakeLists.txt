@@ -8,13 +8,13 @@ target_compile_definitions(ringkv_static_support PRIVATE SPDLOG_COMPILED_LIB SPD
 set_target_properties(ringkv_static_support PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
 
 # These are names and not imported targets, because the targets would bring their shared libraries.
-set(archives -lprotobuf -lssl -lcrypto -lz)
+set(archives -lprotobuf -lssl -lcrypto -lz -lzstd)
 if(RINGKV_LUA)
   list(APPEND archives -llua5.1)
 endif()
 # Static constructors would keep most of RocksDB in a program that never calls it. So only kvnode gets these archives,
 # and the other programs need the preset dist, in which the linker can drop the code that refers to them.
-set(node_archives -lrocksdb -lgflags -lsnappy -lbz2 -llz4 -lzstd)
+set(node_archives -lrocksdb -lgflags -lsnappy -lbz2 -llz4)
 
 # ringkv_static_program(NAME [LIBRARY …] [ARCHIVES ARCHIVE …]): only this program needs the LIBRARYs. Its part of
 # libringkv needs the ARCHIVEs.

@@ -58,6 +58,7 @@ class Reason(enum.Enum):
     NO_SUCH_INDEX = 24
     INDEX_BUILDING = 25
     NEEDS_PEER_ADDRESS = 26
+    CUT_BUSY = 27
 
 
 class Error(Exception):

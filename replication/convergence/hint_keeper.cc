@@ -162,6 +162,8 @@ void HintKeeper::run(const std::string& hint_key, const std::string* read, Time 
 
 void HintKeeper::apply(Keep& keep, const std::string& held, MessageOutbox& outbox) {
   const HintPut& put = keep.put;
+  if (!put.is_spare && !planted(Plant::kSpareMergedHint))
+    environment_.hints.mark_counted(put.intended, put.place.storage_key);
   if (held.empty()) return stage(keep, *put.record, held, outbox);
   Result<RecordHead> head = decode_record_head(held);
   if (!head.ok()) return refuse(keep, head.status(), outbox);
@@ -206,6 +208,7 @@ void HintKeeper::stage(const Keep& keep, std::string_view record, std::string_vi
                   outbox);
   }
   if (!planted(Plant::kDropHint)) environment_.hints.stage(put.intended, put.place.storage_key, record, held);
+  if (put.is_spare && held.empty()) environment_.hints.mark_spare(put.intended, put.place.storage_key);
   environment_.statistics.hints_stored += 1;
   if (put.sync) environment_.store.require_sync();
   outbox.staged();

@@ -65,6 +65,8 @@ class PutCopies {
   // it in time.
   std::vector<Hint> ask_keepers(const RingView& view, Partition partition, Time now, bool at_once = false);
 
+  // Whether a hint of this keeper would fill a slot.
+  bool counts(NodeId keeper) const { return !rules_.primary && keeper != self_; }
   bool reached() const;
   // False when nothing more can be hoped for. A new owner that can't be reached is likely on its way up: who
   // joins opens its store when the change has begun already.
@@ -102,7 +104,7 @@ class PutCopies {
   Keeper* keeper_of(const Hint& hint);
   template <class Counts>
   bool suffice(Counts counts) const;
-  bool counts(const Keeper& keeper) const { return !rules_.primary && keeper.node != self_; }
+  bool counts(const Keeper& keeper) const { return counts(keeper.node); }
   bool is_filled(const Slot& slot) const;
   static bool may_yet_hold(const Slot& slot);
   static bool is_away(const Slot& slot);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/plants.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/puts.h"
 
@@ -92,6 +93,8 @@ void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
 void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
                      MessageOutbox& outbox) const {
   const PutRequest::Asked& asked = put.asked();
+  const bool may_count =
+      request != 0 && !put.is_answered() && std::get<Replicating>(put.stage()).copies.counts(hint.keeper);
   outbox.send(hint.keeper, HintPut{.request = request,
                                    .intended = hint.intended,
                                    .place = hint.keeper == environment_.settings.self ? asked.place : Place(),
@@ -100,7 +103,8 @@ void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const P
                                    .record = std::get<Replicating>(put.stage()).record,
                                    .conflict = asked.conflict,
                                    .sync = asked.sync,
-                                   .deadline = asked.deadline + kCopyPatience});
+                                   .deadline = asked.deadline + kCopyPatience,
+                                   .is_spare = !may_count || planted(Plant::kSpareEveryHint)});
 }
 
 // Of this record: what else the hint holds by then, the keeper keeps.

@@ -38,8 +38,8 @@ void CutKeeper::on(const Arrival& arrival, Take take, MessageOutbox& outbox) {
   if (taking_ || kept_.size() >= kPinsMax) {
     const std::string why =
         taking_ ? " is taking another moment" : cat(" already keeps ", kPinsMax, " moments");
-    return environment_.answer(arrival.requester, refusal(unavailable(view.name_of(view.self()) + why)),
-                               outbox);
+    const Status busy = unavailable(view.name_of(view.self()) + why).with_reason(StatusReason::kCutBusy);
+    return environment_.answer(arrival.requester, refusal(busy), outbox);
   }
   const Duration round_trip = view.longest_round_trip(take.members);
   const uint64_t id = environment_.numbers.next();
@@ -53,13 +53,19 @@ void CutKeeper::on(NodeId from, PinReply reply, Moment moment, MessageOutbox& ou
   if (!taking_ || reply.cut != taking_->cut->id() || reply.step != taking_->step ||
       taking_->awaited.erase(from) == 0)
     return;
+  // Two keepers that have split the members between them would each get a degraded cut, or none.
+  if (reply.status.reason() == StatusReason::kCutBusy) {
+    return give_up(
+        reply.status.with_message(cat(environment_.view.name_of(from), " ", reply.status.message())), outbox);
+  }
   if (!reply.status.ok()) {
     taking_->failures.add(from, reply.status.message());
     return advance(moment, outbox);
   }
   if (reply.step == PinStep::kRelease) {
     if (reply.ring_digest != taking_->cut->ring().digest() && !planted(Plant::kMixedEpochs))
-      return give_up("the ring has just changed, and not all members have the same one yet", outbox);
+      return give_up(unavailable("the ring has just changed, and not all members have the same one yet"),
+                     outbox);
     taking_->cut->add_pin(from, reply.digests);
   }
   taking_->pins.emplace(from, std::move(reply));
@@ -76,8 +82,8 @@ void CutKeeper::advance(Moment moment, MessageOutbox& outbox) {
   if (const std::optional<Partition> lacking = taking.cut->partition_without_majority()) {
     if (awaits && moment.now < taking.arrival.deadline) return;
     taking.failures.add(view, view.owners_of(*lacking));
-    return give_up(cat("no majority of the owners of partition ", *lacking,
-                       " has pinned a complete copy in time", taking.failures.text(view)),
+    return give_up(unavailable(cat("no majority of the owners of partition ", *lacking,
+                                   " has pinned a complete copy in time", taking.failures.text(view))),
                    outbox);
   }
   const uint64_t id = taking.cut->id();
@@ -136,9 +142,9 @@ CutReport CutKeeper::report() const {
   return report;
 }
 
-void CutKeeper::give_up(const std::string& why, MessageOutbox& outbox) {
+void CutKeeper::give_up(const Status& why, MessageOutbox& outbox) {
   tell_pins(taking_->take.members, {taking_->cut->id(), PinStep::kDrop}, outbox);
-  environment_.answer(taking_->arrival.requester, refusal(unavailable(why)), outbox);
+  environment_.answer(taking_->arrival.requester, refusal(why), outbox);
   taking_.reset();
 }
 
@@ -190,7 +196,7 @@ void CutKeeper::set_ring(const Ring& ring, Moment, MessageOutbox&) {
 }
 
 void CutKeeper::fail_all(const Status& why, Time, MessageOutbox& outbox) {
-  if (taking_) give_up(why.message(), outbox);
+  if (taking_) give_up(unavailable(why.message()), outbox);
   for (const auto& [id, kept] : kept_) tell_pins(kept.cut->members(), {id, PinStep::kDrop}, outbox);
   kept_.clear();
 }

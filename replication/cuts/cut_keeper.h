@@ -59,7 +59,7 @@ class CutKeeper final : public ProtocolCore {
   void advance(Moment moment, MessageOutbox& outbox);
   void release(Moment moment, MessageOutbox& outbox);
   CutReport report() const;
-  void give_up(const std::string& why, MessageOutbox& outbox);
+  void give_up(const Status& why, MessageOutbox& outbox);
   void refuse_as_lost(const Requester& requester, MessageOutbox& outbox);
 
   Coordinator& coordinator_;

@@ -139,6 +139,7 @@ struct HintPut {
   Conflict conflict = Conflict::kSiblings;
   bool sync = true;
   Time deadline;
+  bool is_spare = false;  // Its acknowledgement can't count towards W, so no backup needs to wait for it.
 };
 
 // To who may keep a hint: the intended node has acknowledged a record with this context after all. What it
@@ -209,10 +210,12 @@ struct ReplicaScan {
   bool values = false;  // false: values may be left out of the records, as long as it can be told who lives
   bool with_floors = false;
   Time deadline;
-  // Only for an ordered bucket. A release that would skip this field can't hold a ring with such a bucket.
+  // Only for an ordered bucket, or with a selection. A release that would skip this field has neither.
   ScanBounds bounds = {};
   bool may_skip_audit = false;  // as in ReplicaGet
   uint64_t cut = 0;             // If not zero, the owner reads its pin of this cut, whatever its ring is now.
+  uint32_t records_needed = 0;  // as in ScanStep
+  SharedSelection selection = {};
 };
 
 struct ReplicaScanReply {
@@ -237,6 +240,8 @@ struct ReplicaScanReply {
   std::vector<Actor> closed;           // in order
   bool unaudited = false;              // as in ReplicaGetReply
   uint64_t cut = 0;                    // The reply is from the pin of this cut.
+  bool selected = false;               // The owner has understood the scan's selection.
+  std::vector<Token> changed = {};     // as in ScanSlice
 };
 
 // To the best owner of its key, once: serve it as its coordinator.

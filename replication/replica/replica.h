@@ -142,6 +142,7 @@ class Replica final : public OwnReplica {
     std::map<std::string, CausalContext> erased_meanwhile;  // by storage key: what was remembered of it
     LeafCheck leaf_check;                                   // only with floors that are audited
     std::vector<Mark> marks = {};                           // of each partition, noted before the walk
+    bool has_selection = false;
     ScanBounds bounds = {};
     bool may_skip_audit = false;
     bool unaudited = false;
@@ -234,6 +235,7 @@ class Replica final : public OwnReplica {
   bool skips_audit(const ReplicaGet& get) const;
   bool skips_audit(const ScanStep& step) const;
   TokenRanges ranges_of(const ScanStep& step);
+  TokenRanges positions_of(const ScanStep& step, size_t wanted);
   void begin_read(ReadSlice read, MessageOutbox& outbox);
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);

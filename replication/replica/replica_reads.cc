@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
 #include "replication/replica/replica.h"
+#include "storage/fingerprints.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -335,6 +336,9 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
     refusal = invalid_argument("a scan named its partitions out of order");
   if (refusal.ok() && scan.with_floors && scan.partitions.size() > kFlooredPartitionsMax)
     refusal = invalid_argument("a scan asked for the delete history of too many partitions");
+  if (refusal.ok() && scan.selection &&
+      (scan.bounds.reverse || (scan.with_floors && scan.selection->compares())))
+    refusal = invalid_argument("a scan asked for what its selection can't have");
   if (refusal.ok() && scans_.size() >= settings_.reads_max) {
     refusal = overloaded(cat(scans_.size(), " scans wait for the disk"));
   }
@@ -348,6 +352,7 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
   waiting.with_floors = scan.with_floors;
   waiting.bounds = scan.bounds;
   waiting.may_skip_audit = scan.may_skip_audit;
+  waiting.has_selection = scan.selection != nullptr;
   for (const Partition partition : scan.partitions)
     waiting.marks.push_back(store_.committed_marks()[partition]);
   if (scan.with_floors) note_floors(waiting);
@@ -359,7 +364,9 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
                   .ring_partitions = settings_.placement.partitions,
                   .records_max = std::min<size_t>(scan.records_max, kScanRecordsMax),
                   .values = scan.values,
-                  .bounds = std::move(scan.bounds)},
+                  .bounds = std::move(scan.bounds),
+                  .records_needed = scan.records_needed,
+                  .selection = std::move(scan.selection)},
                  scan.deadline};
   if (planted(Plant::kPositionsBeforeCommit)) read.step.ranges = ranges_of(read.step);
   // A floor claims what is staged: of other keys of its partition too.
@@ -375,7 +382,11 @@ void Replica::begin_read(ReadSlice read, MessageOutbox& outbox) {
   Scan& scan = scans_.at(read.ticket);
   ScanStep& step = read.step;
   if (!planted(Plant::kPositionsBeforeCommit)) step.ranges = ranges_of(step);
-  if (scan.with_floors) {
+  if (step.compares()) {
+    if (const std::optional<TokenRange> left = tokens_left(step))
+      step.compared = differing_leaves(store_.leaves(), step.partitions, *left, *step.selection);
+    step.ranges = intersection(step.compared, step.ranges);
+  } else if (scan.with_floors) {
     TokenRanges positions = step.ranges;
     step.ranges = whole_leaves(positions, step.ring_partitions);
     scan.unaudited = scan.may_skip_audit && skips_audit(step);
@@ -389,9 +400,20 @@ void Replica::begin_read(ReadSlice read, MessageOutbox& outbox) {
 
 // The scan of a group needs no map, because its bounds lead to its records.
 TokenRanges Replica::ranges_of(const ScanStep& step) {
-  if (step.bounds.only_token() || step.bounds.reverse) return {kAllTokens};
+  if (step.selection && step.selection->mode == ScanSelection::Mode::kTokens) {
+    TokenRanges tokens;
+    for (const Fingerprint& one : step.selection->listed) append_range({one.token, one.token}, tokens);
+    return tokens;
+  }
+  if (step.bounds.only_token() || step.bounds.reverse || step.reads_all_buckets()) return {kAllTokens};
+  // A comparison passes over most positions, so it gets more of them.
+  if (step.compares()) return positions_of(step, 2 * kListedTokensMax);
   // The step takes every record of the bucket, unless it has a prefix.
   const size_t wanted = step.prefix.empty() ? std::min(step.records_max, kScanSeeksMax) : kScanSeeksMax;
+  return positions_of(step, wanted);
+}
+
+TokenRanges Replica::positions_of(const ScanStep& step, size_t wanted) {
   return store_.bucket_map().find({.buckets = {&step.bucket, 1},
                                    .partitions = step.partitions,
                                    .from = token_at(std::max(step.after, step.bounds.lower)),
@@ -443,6 +465,8 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.status = std::move(read.status);
   reply.last = std::move(read.slice.last);
   reply.at_end = read.slice.at_end;
+  reply.selected = scan.has_selection;
+  reply.changed = std::move(read.slice.changed);
   size_t filled_bytes = 0;
   for (ScanRecord& found : read.slice.records) {
     // The slice was measured without what is filled in, which names all lives of this node.

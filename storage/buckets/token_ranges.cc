@@ -78,6 +78,15 @@ bool contains_token(const TokenRanges& ranges, Token token) {
   return range != ranges.end() && range->first <= token;
 }
 
+TokenRanges intersection(const TokenRanges& one, const TokenRanges& other) {
+  TokenRanges both;
+  for (const TokenRange& range : one) {
+    for (auto at = first_range_from(other, range.first); at != other.end() && at->first <= range.last; ++at)
+      append_range({std::max(range.first, at->first), std::min(range.last, at->last)}, both);
+  }
+  return both;
+}
+
 TokenRanges whole_leaves(const TokenRanges& ranges, uint32_t partitions) {
   const Token within_leaf = kAllTokens.last / partitions / kLeavesPerPartition;
   TokenRanges widened;

@@ -31,6 +31,8 @@ void append_range(TokenRange range, TokenRanges& ranges);
 
 bool contains_token(const TokenRanges& ranges, Token token);
 
+TokenRanges intersection(const TokenRanges& one, const TokenRanges& other);
+
 // Widens each range to the Merkle leaves that it touches.
 TokenRanges whole_leaves(const TokenRanges& ranges, uint32_t partitions);
 

@@ -23,8 +23,21 @@ def manifest_of(folder):
     return json.loads((folder / "manifest.json").read_text())
 
 
-def lines_in(file):
-    return [json.loads(line) for line in gzip.decompress(file.read_bytes()).splitlines()]
+def zstd(*words, data=b""):
+    return subprocess.run(["zstd", "--stdout", *words], input=data, capture_output=True, check=True).stdout
+
+
+def lines_in(*files):
+    """The files must all have the same compression."""
+    if files and files[0].suffix == ".zst":
+        text = zstd("--decompress", *files)
+    else:
+        text = b"".join(gzip.decompress(file.read_bytes()) for file in files)
+    return [json.loads(line) for line in text.splitlines()]
+
+
+def own_lines(folder):
+    return lines_in(*folder.glob("*.jsonl.*"))
 
 
 def position_of(line, separator=None):
@@ -37,14 +50,13 @@ def state_of(folder):
     """(bucket, key) -> the other fields of its line, for all that the backup's chain adds up to."""
     parent = manifest_of(folder).get("parent")
     state = state_of(folder.parent / parent) if parent else {}
-    for file in folder.glob("*.jsonl.gz"):
-        for line in lines_in(file):
-            name = line.pop("bucket"), base64.b64decode(line.pop("key_b64"))
-            if line.get("gone"):
-                del state[name]
-            else:
-                del line["hash"]
-                state[name] = line
+    for line in own_lines(folder):
+        name = line.pop("bucket"), base64.b64decode(line.pop("key_b64"))
+        if line.get("gone"):
+            del state[name]
+        else:
+            del line["hash"]
+            state[name] = line
     return state
 
 

@@ -94,12 +94,14 @@ class WrongClocks(RestoreCase):
                 self.ctl(self.node, "load", "-", stdin="\n".join(map(json.dumps, lines)).encode())
                 self.assertEqual(self.days_left(self.node), {"session": 5, "time": 2, "set": 3})
 
-    def test_an_increment_reads_all_keys_again_after_a_backup_from_the_future(self):
+    def test_an_increment_reads_what_a_backup_from_the_future_took_for_expired(self):
+        self.ctl(self.node, "put", "brief", "v", "--ttl", "1d")
+        self.ctl(self.node, "put", "brief", "lasting", "--context", "")  # This sibling keeps the record from a sweep.
         self.set_cluster_clock(2)
         self.back_up(self.node)
         self.set_cluster_clock(0)
         report = json.loads(self.ctl(self.node, "--json", "backup", "create", self.backups).stdout)
-        self.assertEqual((report["kind"], report["keys_read"]), ("incremental", 1))
+        self.assertEqual((report["kind"], report["keys_written"]), ("incremental", 1))
 
     def test_a_copied_backup_from_the_future_neither_pushes_out_newer_ones_nor_is_taken_for_the_newest(self):
         self.set_kvctl_clock(2)

@@ -120,7 +120,7 @@ class UnderLoad(RestoreCase):
             acknowledged = dict(writes.acked)
             wait_hints_drained(node)
             process = self.start(node, "--json", "backup", "create", self.backups, "--rate", f"{KEYS * 50}B")
-            wait_until(lambda: any(self.backups.glob("*.partial/*.gz*")), "the backup's first file")
+            wait_until(lambda: any(self.backups.glob("*.partial/*.zst*")), "the backup's first file")
             cluster["n3"].end(signal.SIGKILL)
             cluster.add(5).launch()
             self.assertIsNone(process.poll())

@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from backups import as_state, lines_in, manifest_of, state_of
+from backups import as_state, b64, lines_in, manifest_of, state_of
 from restoring import RestoreCase, content_digest, redis
 from processes import LONG, WRONG_USE, Cluster, Node, wait_until
 
@@ -27,16 +27,16 @@ class ConsistentCase(RestoreCase):
 
 
 class Backups(ConsistentCase):
-    def test_the_backup_has_format_2_and_no_markers(self):
+    def test_the_backup_has_format_3_and_no_markers(self):
         self.names(self.source, "del", "ada/0")
         self.names(self.source, "put", "never", "v", "--if-revision", "1", code=NOT_MET)
         backup = self.back_up(self.source)
         self.assertEqual((manifest_of(backup)["format"], (self.backups / "FORMAT").read_text()),
-                         (2, "ringkv backup format 2\n"))
+                         (3, "ringkv backup format 3\n"))
         self.assertEqual(state_of(backup), as_state({key: NAMES[key] for key in list(NAMES)[1:]}, "names"))
         self.compare(self.source)
 
-    def test_an_increment_has_the_written_keys_and_not_those_that_were_only_proposed_again(self):
+    def test_an_increment_has_the_written_keys_and_once_those_that_were_only_proposed_again(self):
         def dot_of(key):
             return json.loads(self.names(self.source, "--json", "local-get", "n1", key).stdout)["versions"][0]["dot"]
 
@@ -48,8 +48,9 @@ class Backups(ConsistentCase):
         self.names(self.source, "put", "ada/2", "new")
         self.names(self.source, "del", "ada/3")
         backup = self.back_up(self.source)
-        self.assertCountEqual([line.get("value_b64") for file in backup.glob("*.gz") for line in lines_in(file)],
-                              ["bmV3", None])
+        self.assertCountEqual([line.get("value_b64") for file in backup.glob("*.zst") for line in lines_in(file)],
+                              ["bmV3", None, b64(NAMES["ada/1"]), b64(NAMES["bob/1"])])
+        self.assertEqual(list(self.back_up(self.source).glob("*.zst")), [])
         self.assertEqual(content_digest(backup), content_digest(self.back_up(self.source, "--full")))
 
     def test_a_restore_makes_a_consistent_bucket_with_higher_revisions(self):

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "client/backup/bucket_walk.h"
@@ -129,7 +130,8 @@ TEST_F(EmbeddedBackup, IsNotContinuedAfter24Hours) {
     const Manifest wanted{.id = {},
                           .cluster_id = survey.cluster_id,
                           .started_at_ms = static_cast<uint64_t>(start / std::chrono::milliseconds(1)),
-                          .buckets = survey.buckets};
+                          .buckets = survey.buckets,
+                          .has_fingerprints = true};
     return take_interrupted(directory, wanted, {})->has_value();
   };
 
@@ -182,29 +184,64 @@ TEST_F(EmbeddedBackup, StreamBeginsInsideAGroupWithoutReadingItsEarlierKeys) {
   }
 }
 
-TEST_F(EmbeddedBackup, ListsAGroupOnceAndFetchesOnlyItsChangedKey) {
+TEST_F(EmbeddedBackup, ReadsAChangedGroupWholeAndWritesOnlyItsChangedKey) {
   ASSERT_TRUE(Admin(*db_, kPatience).create_bucket({.name = "b", .separator = ":"}).ok());
   fill(1000, "old", "b");
+  fill(1000, "other");
   ASSERT_EQ(create_backup(*db_, backups_).status(), Status());
   ASSERT_TRUE(db_->put("key:9", "new", {.bucket = "b"}).ok());
 
   const BackupReport report = *create_backup(*db_, backups_);
 
   EXPECT_EQ(report.backup.keys_written, 1U);
-  EXPECT_EQ(report.keys_read, 1001U);
+  EXPECT_EQ(report.keys_read, 1000U);
 }
 
-TEST_F(EmbeddedBackup, GoesOverToReadingValuesInsideAGroup) {
-  ASSERT_TRUE(Admin(*db_, kPatience).create_bucket({.name = "b", .separator = ":"}).ok());
-  fill(1000, "old", "b");
-  ASSERT_EQ(create_backup(*db_, backups_).status(), Status());
-  fill(1000, "new", "b");
+// All keys lie in one slice, which needs several comparisons. Its new keys fill more than one step of an
+// owner.
+TEST_F(EmbeddedBackup, FindsTheChangesAmongMoreKeysThanOneComparisonTakes) {
+  std::vector<PutEntry> entries;
+  for (size_t i = 0; entries.size() < 42'000; ++i) {
+    if (slice_of(token_of_key(std::to_string(i))) == 63) entries.push_back({std::to_string(i), "value"});
+  }
+  const auto put = [&](size_t from, size_t count) {
+    for (size_t at = from; at < from + count; at += 1000) {
+      const auto first = entries.begin() + static_cast<std::ptrdiff_t>(at);
+      const std::vector part(first, first + static_cast<std::ptrdiff_t>(std::min<size_t>(1000, count)));
+      for (const Result<PutReceipt>& receipt : db_->put_many(part, {.timeout = kPatience}))
+        ASSERT_EQ(receipt.status(), Status());
+    }
+  };
+  const BackupOptions live{.bytes_per_second = 0, .timeout = kPatience, .moment = BackupMoment::kOff};
+  put(0, 100);
+  ASSERT_EQ(create_backup(*db_, backups_, live).status(), Status());
+  put(1000, 41'000);
+  EXPECT_EQ(create_backup(*db_, backups_, live)->backup.keys_written, 41'000U);
+  ASSERT_EQ(create_backup(*db_, backups_, live)->backup.parent, "");
 
-  const BackupReport report = *create_backup(*db_, backups_);
+  put(0, 200);
+  for (size_t i = 1000; i < entries.size(); i += 1000) ASSERT_TRUE(db_->remove(entries[i].key).ok());
+  const BackupReport report = *create_backup(*db_, backups_, live);
 
-  EXPECT_EQ(report.backup.keys_written, 1000U);
-  EXPECT_LT(report.keys_read, 1200U);  // Listing each key and then fetching it would read 2,000.
-  EXPECT_EQ(verify_backup(backups_)->status(), Status());
+  EXPECT_EQ(std::tuple(report.keys_read, report.backup.keys_written, report.backup.keys_gone),
+            std::tuple(200U, 200U, 41U));
+  EXPECT_EQ(report.backup.content_digest,
+            create_backup(*db_, backups_, {.full = true})->backup.content_digest);
+}
+
+TEST(BackupSelection, ComesBackFromItsBytesUnlessTheyAreMalformed) {
+  ScanSelection selection{ScanSelection::Mode::kComparison, true, 7, {{1, 2}, {3, 4}}};
+  const std::string bytes = encode_selection(selection);
+  EXPECT_EQ(encode_selection(*decode_selection(bytes)), bytes);
+  for (const std::string& wrong : {std::string(), bytes.substr(0, bytes.size() - 1), '\3' + bytes.substr(1),
+                                   bytes + bytes.substr(bytes.size() - 16)})
+    EXPECT_EQ(decode_selection(wrong), nullptr);
+
+  while (selection.listed.size() < kListedTokensMax)
+    selection.listed.push_back({selection.listed.back().token + 1});
+  EXPECT_NE(decode_selection(encode_selection(selection)), nullptr);
+  selection.listed.push_back({~Token{0}});
+  EXPECT_EQ(decode_selection(encode_selection(selection)), nullptr);
 }
 
 TEST(BackupId, ComesAfterTheNewestEvenIfTheClockWasSetBack) {

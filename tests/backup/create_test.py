@@ -1,6 +1,5 @@
 """kvctl backup create against real nodes."""
 import fcntl
-import hashlib
 import json
 import os
 import pty
@@ -12,6 +11,7 @@ import signal
 import subprocess
 import time
 import unittest
+import unittest.mock
 
 from backups import (BackupCase, as_state, b64, command, create, ctl, delete, fill, lines_in, manifest_of,
                      numbered, position_of, processes, state_of)
@@ -75,10 +75,10 @@ class Contents(OneNode):
                                                       if file.name != "manifest.sha256"))
         for path in (self.backups, *self.backups.rglob("*")):
             self.assertEqual(path.stat().st_mode & 0o777, 0o700 if path.is_dir() else 0o600, path)
-        for file in folder.glob("*.jsonl.gz"):
+        for file in folder.glob("*.jsonl.zst"):
             positions = list(map(position_of, lines_in(file)))
             self.assertEqual(positions, sorted(positions))
-            self.assertEqual({f"{token[0] >> 2:02x}.jsonl.gz" for token, _, _ in positions}, {file.name})
+            self.assertEqual({f"{token[0] >> 2:02x}.jsonl.zst" for token, _, _ in positions}, {file.name})
         subprocess.run(["sha256sum", "--quiet", "--check", "manifest.sha256"], cwd=folder, check=True)
 
     def test_only_a_backup_of_all_buckets_is_noted_in_the_status(self):
@@ -136,9 +136,30 @@ class Increments(OneNode):
         self.assertEqual(self.create()["keys_read"], 0)
         self.assertEqual(self.create("--full")["content_digest"], changed["content_digest"])
 
-    def test_without_a_moment_the_partitions_of_copied_keys_are_listed_once_more(self) -> None:
+    def test_without_a_moment_no_unchanged_key_is_read_either(self) -> None:
         fill(self.node, numbered(100))
-        self.assertEqual([self.create(*LIVE)["keys_read"] for _ in range(3)], [100, 100, 0])
+        self.assertEqual([self.create(*LIVE)["keys_read"] for _ in range(2)], [100, 0])
+
+    def test_siblings_that_expire_one_by_one_are_read_again_but_written_only_when_they_change(self) -> None:
+        for value, flags in (("lasting", ()), ("brief", ("--ttl", "1h"))):
+            ctl(self.node, "put", "k", value, "--context", "", *flags)
+        self.create(*LIVE)
+        report = self.create(*LIVE)
+        self.assertEqual((report["keys_read"], report["keys_written"]), (1, 0))
+
+    def test_a_backup_of_one_bucket_finds_its_changes_among_other_buckets(self) -> None:
+        ctl(self.node, "bucket", "create", "a")
+        fill(self.node, numbered(3000))
+        fill(self.node, numbered(300), "a")
+        self.create("--bucket", "a", *LIVE)
+        fill(self.node, numbered(50, "changed"))
+        fill(self.node, numbered(5, "changed"), "a")
+        delete(self.node, ["key:299"], "a")
+
+        report = self.create("--bucket", "a", *LIVE)
+
+        self.assertEqual((report["keys_read"], report["keys_written"], report["keys_gone"]), (5, 5, 1))
+        self.check(report, as_state({**numbered(299), **numbered(5, "changed")}, "a"))
 
     def test_a_key_that_lived_only_during_a_backup_is_not_in_the_next_one(self) -> None:
         def pause_at(pattern: str) -> None:
@@ -148,33 +169,16 @@ class Increments(OneNode):
         kept, brief = numbered(2000), {f"brief:{i}": "x" for i in range(100)}
         fill(self.node, kept)
         process = self.start(self.node, "backup", "create", self.backups, "--rate", "60KB", *LIVE)
-        pause_at("*/00.jsonl.gz")
+        pause_at("*/00.jsonl.zst")
         fill(self.node, brief)
         process.send_signal(signal.SIGCONT)
-        pause_at("*/20.jsonl.gz")
+        pause_at("*/20.jsonl.zst")
         delete(self.node, brief)
         self.purge()
         process.send_signal(signal.SIGCONT)
         self.assertEqual(process.wait(5 * WAIT_S), DONE)
 
         self.check(self.create(*LIVE), as_state(kept))
-
-    def test_the_digests_of_an_earlier_release_are_not_trusted(self) -> None:
-        empty = manifest_of(self.backups / self.create()["id"])
-        fill(self.node, {"brief": "x"})
-        folder = self.backups / self.create("--full")["id"]
-        manifest = {**manifest_of(folder), "partition_digests": empty["partition_digests"]}
-        manifest.pop("digests_confirmed", None)
-        text = json.dumps(manifest).encode()
-        (folder / "manifest.json").write_bytes(text)
-        (folder / "manifest.sha256").write_text(f"{hashlib.sha256(text).hexdigest()}  manifest.json\n")
-        delete(self.node, ["brief"])
-        self.purge()
-
-        report = self.create()
-
-        self.assertEqual(report["parent"], folder.name)
-        self.check(report, {})
 
     def test_random_changes_add_up_with_few_and_many_partitions(self):
         for partitions in (8, 1024):
@@ -233,7 +237,7 @@ class Increments(OneNode):
         fill(self.node, numbered(50))
         first = self.create()
         self.create()
-        file = next((self.backups / first["id"]).glob("*.gz"))
+        file = next((self.backups / first["id"]).glob("*.zst"))
         file.write_bytes(file.read_bytes()[:-1])
 
         report = self.create()
@@ -302,7 +306,7 @@ class Interruptions(OneNode):
 
     def test_trusts_no_file_of_the_interrupted_run(self):
         partial = self.interrupt()
-        for file in partial.glob("*.gz"):
+        for file in partial.glob("*.zst"):
             file.write_bytes(bytes(file.stat().st_size))
         self.check(self.create(*LIVE), as_state(self.PAIRS))
 
@@ -423,6 +427,50 @@ class Roles(BackupCase):
             self.check(report, as_state(numbered(20), "a"))
 
 
+class WithoutFingerprints(BackupCase):
+    """A token for one bucket may not read fingerprints, so it gets the formats of a cluster with older members."""
+
+    def setUp(self):
+        super().setUp()
+        self.node = self.enterContext(Cluster(1, flags=("--replicas", "1"), spare=0, tls=True))["n1"]
+        ctl(self.node, "token", "create", "one", "--role", "read:b", "--out", self.scratch / "one")
+
+    def create(self):
+        with unittest.mock.patch.object(self.node, "credentials", self.scratch / "one"):
+            return create(self.node, self.backups, "--bucket", "b", *LIVE)
+
+    def format_of(self, report):
+        return manifest_of(self.backups / report["id"])["format"], (self.backups / "FORMAT").read_text().split()[-1]
+
+    def test_an_increment_lists_a_group_once_and_fetches_few_changes_or_reads_many(self):
+        ctl(self.node, "bucket", "create", "b", "--separator", ":")
+        fill(self.node, numbered(1000), "b")
+        self.assertEqual(self.format_of(self.create()), (2, "2"))
+
+        fill(self.node, {"key:9": "new"}, "b")
+        delete(self.node, ["key:999"], "b")
+        few = self.create()
+        self.assertEqual((few["keys_read"], few["keys_written"], few["keys_gone"]), (1000, 1, 1))
+        self.check(few, as_state({**numbered(999), "key:9": "new"}, "b"))
+
+        fill(self.node, numbered(1000, "new"), "b")
+        many = self.create()
+        self.assertEqual(many["keys_written"], 1000)
+        self.assertLess(many["keys_read"], 1200)  # Listing each key and then fetching it would read 2,000.
+        self.check(many, as_state(numbered(1000, "new"), "b"))
+
+    def test_a_chain_has_one_kind_of_hash_and_both_kinds_have_the_same_content_digest(self):
+        ctl(self.node, "bucket", "create", "b")
+        fill(self.node, numbered(100), "b")
+
+        reports = [self.create(), create(self.node, self.backups, "--bucket", "b"), self.create()]
+
+        self.assertEqual([manifest_of(self.backups / one["id"])["format"] for one in reports], [1, 3, 1])
+        self.assertEqual(self.format_of(reports[-1]), (1, "3"))
+        self.assertEqual({(one["kind"], one["content_digest"]) for one in reports},
+                         {("full", reports[0]["content_digest"])})
+
+
 class Degraded(BackupCase):
     def test_members_that_are_down(self):
         cluster = self.enterContext(Cluster(nodes=3, spare=0))
@@ -437,7 +485,7 @@ class Degraded(BackupCase):
         # The node that kvctl was given dies during the backup.
         process = self.start(cluster["n3"], "--json", "backup", "create", self.backups, "--full", "--rate", "10KB",
                              *LIVE)
-        wait_until(lambda: list(self.backups.glob("*.partial/*.gz")), "the backup to begin")
+        wait_until(lambda: list(self.backups.glob("*.partial/*.zst")), "the backup to begin")
         cluster["n3"].end(signal.SIGKILL)
         out, err = process.communicate(timeout=5 * WAIT_S)
         self.assertEqual(process.returncode, DONE, err)

@@ -1,6 +1,5 @@
 """kvctl backup list, verify and prune, which need no cluster."""
 import fcntl
-import gzip
 import hashlib
 import json
 import os
@@ -9,7 +8,7 @@ import shutil
 import tempfile
 import unittest
 
-from backups import BackupCase, create, ctl, fill, manifest_of, numbered
+from backups import BackupCase, create, ctl, fill, manifest_of, numbered, zstd
 from processes import FAILED, WAIT_S, WRONG_USE, Node
 
 
@@ -47,7 +46,7 @@ class Directory(BackupCase):
         shutil.copytree(TEMPLATE, self.backups)
 
     def file_of(self, backup, index=0):
-        return sorted((self.backups / backup).glob("*.gz"))[index]
+        return sorted((self.backups / backup).glob("*.zst"))[index]
 
     def complaint(self, verb, *words, code):
         return ctl(None, "backup", verb, *words, code=code).stderr.decode()
@@ -85,8 +84,8 @@ class Listing(Directory):
         self.assertEqual(os.listdir(self.scratch), ["backups"])
 
     def test_refuses_a_newer_format(self):
-        (self.backups / "FORMAT").write_text("ringkv backup format 3\n")
-        self.assertRegex(self.complaint("prune", self.backups, "--keep", "1", code=WRONG_USE), "format 3.*format 2")
+        (self.backups / "FORMAT").write_text("ringkv backup format 4\n")
+        self.assertRegex(self.complaint("prune", self.backups, "--keep", "1", code=WRONG_USE), "format 4.*format 3")
 
     def test_a_writer_keeps_readers_out(self):
         with open(self.backups / "LOCK") as lock:
@@ -134,7 +133,7 @@ class Verifying(Directory):
 
     def test_finds_wrong_lines_behind_right_checksums(self):
         folder = self.backups / IDS[3]
-        other = gzip.decompress(self.file_of(IDS[3], -1).read_bytes()).splitlines(keepends=True)
+        other = zstd("-d", self.file_of(IDS[3], -1)).splitlines(keepends=True)
         for change, cause in ((lambda lines: lines[::-1], "out of order"),
                               (lambda lines: lines[1:], "the manifest says"),
                               (lambda lines: other, "belongs in another file"),
@@ -145,12 +144,26 @@ class Verifying(Directory):
             manifest = manifest_of(folder)
             entry = max((one["file"] for one in manifest["slices"][:32] if "file" in one), key=lambda one: one["lines"])
             file = folder / entry["name"]
-            data = gzip.compress(b"".join(change(gzip.decompress(file.read_bytes()).splitlines(keepends=True))))
+            data = zstd(data=b"".join(change(zstd("-d", file).splitlines(keepends=True))))
             file.write_bytes(data)
             entry.update(bytes=len(data), sha256=hashlib.sha256(data).hexdigest())
             write_manifest(folder, manifest)
             (_, fault, _), = self.damage(IDS[3])
             self.assertIn(cause, fault)
+
+    def test_finds_a_wrong_stream_behind_a_right_checksum(self):
+        folder = self.backups / IDS[3]
+        for change, cause in ((lambda data: data[:-1], "cut off"), (lambda data: data + data, "bytes after the end"),
+                              (lambda data: data[:-1] + bytes([data[-1] ^ 1]), "stream is damaged"),
+                              (lambda data: zstd("--long=27", data=zstd("-d", data=data)), "stream is damaged")):
+            self.reset()
+            manifest = manifest_of(folder)
+            entry = next(one["file"] for one in manifest["slices"] if "file" in one)
+            data = change((folder / entry["name"]).read_bytes())
+            (folder / entry["name"]).write_bytes(data)
+            entry.update(bytes=len(data), sha256=hashlib.sha256(data).hexdigest())
+            write_manifest(folder, manifest)
+            self.assertIn(cause, self.damage(IDS[3])[0][1])
 
     def test_refuses_manifests_that_no_backup_has(self):
         folder = self.backups / IDS[5]
@@ -169,7 +182,7 @@ class Verifying(Directory):
         for wrong, cause in (*((with_indexes(indexes), '"indexes"') for indexes in wrong_indexes),
                              (outside, '"name"'), ({**manifest, "parent": "../x"}, '"parent"'),
                              ({**manifest, "parent": IDS[5]}, '"parent"'),
-                             ({**manifest, "format": 3}, '"format"'), (with_bucket(1, "b", "Lw=="), '"format"'),
+                             ({**manifest, "format": 4}, '"format"'), (with_bucket(1, "b", "Lw=="), '"format"'),
                              (with_bucket(2, "b", "Ly8="), '"separator_b64"'),
                              (with_bucket(2, "b", ""), '"separator_b64"'),
                              (with_bucket(2, "", "Lw=="), '"separator_b64"'),
@@ -192,10 +205,13 @@ class Pruning(Directory):
         self.assertEqual(sorted(os.listdir(self.backups)), sorted([*IDS[3:], "FORMAT", "LOCK"]))
 
     def mark_degraded(self, *backups):
+        self.mark(backups, degraded=True)
+
+    def mark(self, backups, **fields):
         parent_sha256 = None
         for backup in IDS:
             folder = self.backups / backup
-            manifest = {**manifest_of(folder), "degraded": backup in backups}
+            manifest = {**manifest_of(folder), **(fields if backup in backups else {})}
             write_manifest(folder, {**manifest, "parent_sha256": parent_sha256} if "parent" in manifest else manifest)
             parent_sha256 = hashlib.sha256((folder / "manifest.json").read_bytes()).hexdigest()
 
@@ -205,6 +221,16 @@ class Pruning(Directory):
         self.assertEqual((report["kept"], report["removed"]), ([*IDS[:2], *IDS[3:]], [IDS[2]]))
         self.assertEqual(report["warnings"], [f"{IDS[1]} is kept too, because it is the newest complete backup"])
         self.assertFalse(self.offline("verify", IDS[1])["degraded"])
+
+    def test_the_newest_backup_with_a_moment_stays_unless_moments_are_off(self):
+        self.mark(IDS[2:], one_moment=False)
+        report = self.prune(1)
+        self.assertEqual((report["kept"], report["removed"]), ([*IDS[:2], *IDS[3:]], [IDS[2]]))
+        self.assertEqual(report["warnings"], [f"{IDS[1]} is kept too, because it is the newest backup with a moment"])
+
+        self.reset()
+        self.mark(IDS[2:], one_moment=False, moment_is_off=True)
+        self.assertEqual(self.prune(1)["removed"], IDS[:3])
 
     def test_a_damaged_backup_is_not_the_complete_one(self):
         self.mark_degraded(*IDS[3:])

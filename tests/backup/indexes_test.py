@@ -30,7 +30,6 @@ class IndexedBuckets(RestoreCase):
         self.ctl(self.source, "index", "create", "b", "added", "--field", "x", "--field", "größe:number")
         manifest = json.loads((self.back_up(self.source) / "manifest.json").read_text())
         self.assertIn("parent", manifest)
-        self.assertEqual(manifest["format"], 1)  # Older releases read it, and skip the field.
         self.assertEqual(manifest["buckets"][1]["indexes"], {"added": ["x", "größe:number"], "by-n": ["n:number"]})
 
         self.restore(self.target, "--dry-run")

@@ -11,7 +11,7 @@ from typing import Any
 from backups import BackupCase, as_state, create, ctl, fill, numbered, processes, state_of
 from clients import Load
 from connections import Connection, plain
-from processes import DONE, FAILED, FORBIDDEN, LONG, WAIT_S, Cluster, Node, wait_until
+from processes import DONE, FAILED, FORBIDDEN, LONG, WAIT_S, WRONG_USE, Cluster, Node, wait_until
 
 ACCOUNTS = dict.fromkeys(numbered(40), "100")
 TOTAL = 4000
@@ -147,7 +147,8 @@ class ThreeNodes(MomentCase):
         # A cut without that member would be degraded, and live reads are not.
         strict = create(self.node, self.backups, "--strict")
         self.assertEqual((strict["one_moment"], strict["degraded"]), (False, False))
-        self.assertIn(f"{full.name} missed the moment", strict["warnings"][0])
+        self.assertRegex(" ".join(strict["warnings"]),
+                         f"--strict has given up .*{full.name} missed the moment.*--moment require")
         wait_for_no_pins(*self.cluster.live())
 
 
@@ -172,15 +173,48 @@ class OneNode(MomentCase):
         self.check(self.finish(process), {**as_state(PAIRS), **as_state(numbered(50), "b")})
         self.check(create(self.node, self.backups), as_state({**PAIRS, **CHANGES}))
 
-    def test_off_pauses_nothing_and_says_so_and_the_next_moment_lists_all_keys(self) -> None:
-        for _ in range(2):  # The second one records digests.
+    def test_off_pauses_nothing_and_says_so_and_a_restore_warns_of_it(self) -> None:
+        for _ in range(2):
             answer = ctl(self.node, "backup", "create", self.backups, "--moment", "off")
             self.assertTrue(answer.stdout.endswith(b" written (no moment)\n"), answer.stdout)
         self.assertEqual(self.node.json("stats")["cuts.holds"], 0)
 
-        self.assertEqual([create(self.node, self.backups)["keys_read"] for _ in range(2)], [len(PAIRS), 0])
+        self.assertEqual([create(self.node, self.backups)["keys_read"] for _ in range(2)], [0, 0])
         rows = ctl(None, "backup", "list", self.backups).stdout.decode().splitlines()[1:]
         self.assertEqual([row.split("  ")[-1] for row in rows], ["complete (no moment)"] * 2 + ["complete"] * 2)
+
+        without, *_, newest = self.ids()
+        restore = ("restore", self.backups, "--mode", "missing", "--dry-run")
+        self.assertRegex(ctl(self.node, *restore, without).stderr.decode(),
+                         f"warning: backup {without} has no moment.*the newest backup with a moment is {newest}")
+        self.assertNotIn(b"moment", ctl(self.node, *restore).stderr)
+
+    def test_the_cluster_learns_of_attempts_and_of_moments(self) -> None:
+        def noted() -> list[bool]:
+            statistics = self.node.json("stats")
+            return [statistics[f"backup.last_{kind}_s"] > 0 for kind in ("attempt", "started", "moment", "missed_moment")]
+
+        ctl(self.node, "backup", "create", self.node.data, code=WRONG_USE)
+        self.assertEqual(noted(), [True, False, False, False])
+        create(self.node, self.backups, "--moment", "off")
+        self.assertEqual(noted(), [True, True, False, False])
+        create(self.node, self.backups)
+        self.assertEqual(noted(), [True, True, True, False])
+
+    def test_jobs_that_start_together_wait_their_turn(self) -> None:
+        jobs = [self.start(self.node, "--json", "backup", "create", self.scratch / str(number)) for number in range(6)]
+        self.assertEqual([(report["one_moment"], report["warnings"]) for report in map(self.finish, jobs)],
+                         [(True, [])] * len(jobs))
+
+    def test_a_moment_is_added_once_one_is_possible(self) -> None:
+        ctl(self.node, "fault", "disk-full", "n1", "on")
+        wait_until(lambda: self.node.kvctl("put", "key:0", PAIRS["key:0"]).returncode != DONE, "the full disk")
+        process = self.start(self.node, "--json", "backup", "create", self.backups)
+        wait_until(lambda: list(self.backups.glob("*Z/manifest.json")), "a backup without a moment")
+        ctl(self.node, "fault", "disk-full", "n1", "off")
+
+        self.check(self.finish(process), as_state(PAIRS))
+        self.assertEqual(self.moments(), [False, True])
 
     def test_a_lost_cut_gives_two_backups_that_count_as_one(self) -> None:
         oldest, older = (create(self.node, self.backups, "--full", "--moment", "off")["id"] for _ in range(2))
@@ -206,7 +240,8 @@ class OneNode(MomentCase):
 
         self.check(report, as_state(PAIRS))
         self.assertEqual(self.moments(), [False])
-        self.assertRegex(" ".join(report["warnings"]), "not of one moment.*second backup.*failed")
+        self.assertRegex(" ".join(report["warnings"]), "not of one moment.*second backup.*failed.*--moment require")
+        self.assertGreater(self.node.json("stats")["backup.last_missed_moment_s"], 0)
 
     def test_a_lost_cut_fails_a_backup_that_requires_it_and_a_dump(self) -> None:
         ctl(self.node, "bucket", "create", "large")

@@ -48,20 +48,14 @@ class Creating(OrderedCase):
     def test_the_files_are_sorted_by_the_tokens_of_the_groups(self):
         backup = self.back_up(self.source)
         self.check(backup, MAIL)
-        for file in backup.glob("*.jsonl.gz"):
+        for file in backup.glob("*.jsonl.zst"):
             positions = [position_of(line, b"/") for line in lines_in(file)]
             self.assertEqual(positions, sorted(positions))
             self.assertEqual({f"{token[0] >> 2:02x}" for token, _, _ in positions}, {file.name[:2]})
 
-    def test_only_a_backup_with_an_ordered_bucket_has_format_2(self):
-        def formats(*flags):
-            manifest = manifest_of(self.back_up(self.source, *flags))
-            separators = [bucket.get("separator_b64") for bucket in manifest["buckets"]]
-            return manifest["format"], separators, (self.backups / "FORMAT").read_text()
-
-        self.assertEqual(formats("--bucket", ""), (1, [None], "ringkv backup format 1\n"))
-        self.assertEqual(formats(), (2, [None, "Lw=="], "ringkv backup format 2\n"))
-        self.assertEqual(formats("--bucket", ""), (1, [None], "ringkv backup format 2\n"))
+    def test_the_manifest_has_the_separators(self):
+        manifest = manifest_of(self.back_up(self.source))
+        self.assertEqual([bucket.get("separator_b64") for bucket in manifest["buckets"]], [None, "Lw=="])
 
     def test_increments_have_few_or_many_changes_of_a_group(self):
         parent = self.back_up(self.source)
@@ -73,7 +67,7 @@ class Creating(OrderedCase):
             state = without(deleted, {**state, **changes})
             backup = self.back_up(self.source)
             self.assertEqual(manifest_of(backup)["parent"], parent.name)
-            self.assertEqual(sum(len(lines_in(file)) for file in backup.glob("*.gz")), len(changes) + gone)
+            self.assertEqual(sum(len(lines_in(file)) for file in backup.glob("*.zst")), len(changes) + gone)
             self.check(backup, state)
             parent = backup
         self.assertEqual(content_digest(parent), content_digest(self.back_up(self.source, "--full")))

@@ -118,6 +118,30 @@ class Local(RepositoryCase):
         self.check_repair()
         self.assertEqual(len(os.listdir(self.repository / "snapshots")), 2)
 
+    def damage(self, file: pathlib.Path) -> None:
+        file.chmod(0o600)
+        data = file.read_bytes()
+        file.write_bytes(data[:40] + bytes(16) + data[56:])
+        shutil.rmtree(self.scratch / "cache")
+
+    def test_a_damaged_index_is_repaired_without_a_cache(self) -> None:
+        self.upload_a_pack()
+        self.damage(next(self.repository.glob("index/*")))
+        self.check_repair()
+
+    def test_an_unreadable_snapshot_stops_a_download_that_names_none(self) -> None:
+        older, newest = self.upload()["snapshot"], self.upload()["snapshot"]
+        self.damage(next(self.repository.glob(f"snapshots/{newest}*")))
+
+        self.assertRegex(self.download(self.node, "download", code=FAILED).stderr, f"{newest}.*--snapshot {older}")
+        self.download(self.node, "download", "--snapshot", older)
+
+    def test_a_repository_that_has_lost_its_config_gets_no_second_key(self) -> None:
+        self.upload()
+        (self.repository / "config").unlink()
+        self.assertIn("has lost its file config", self.failed_upload(FAILED))
+        self.assertEqual(len(os.listdir(self.repository / "keys")), 1)
+
     @unittest.skipUnless(LONG, "for --long")
     def test_changed_bytes_are_found_in_their_turn_and_fail_each_upload_until_the_remedy(self) -> None:
         pack = self.upload_a_pack()

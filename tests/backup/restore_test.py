@@ -196,7 +196,7 @@ class Damage(TwoNodes):
         parent = self.back_up(self.source)
         self.fill(self.source, {"key:1": "new"})
         self.back_up(self.source)
-        file = max(parent.glob("*.jsonl.gz"))
+        file = max(parent.glob("*.jsonl.zst"))
         whole = file.read_bytes()
         middle = len(whole) // 2
 

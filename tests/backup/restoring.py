@@ -1,6 +1,5 @@
 """What the tests of restores share: sample data, and ways to run and interrupt kvctl."""
 import base64
-import gzip
 import json
 import pathlib
 import subprocess
@@ -11,6 +10,7 @@ import unittest
 
 sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("cluster", "redis")]
 import processes  # noqa: E402
+from backups import own_lines  # noqa: E402
 from connections import Connection, plain  # noqa: E402
 from processes import BIN, DONE, WAIT_S, clean_environment  # noqa: E402
 
@@ -37,10 +37,9 @@ def redis(node, *commands):
 def lines_of(backup):
     """The lines of a full backup by bucket and key, without the hashes, which differ between clusters."""
     lines = {}
-    for file in backup.glob("*.jsonl.gz"):
-        for line in map(json.loads, gzip.decompress(file.read_bytes()).splitlines()):
-            del line["hash"]
-            lines[line["bucket"], base64.b64decode(line["key_b64"])] = line
+    for line in own_lines(backup):
+        del line["hash"]
+        lines[line["bucket"], base64.b64decode(line["key_b64"])] = line
     return lines
 
 

@@ -21,7 +21,7 @@ class LocalBuckets(RestoreCase):
 
         backup = self.back_up(cluster["n1"])
 
-        self.assertEqual((manifest_of(backup)["format"], manifest_of(backup)["degraded"]), (2, False))
+        self.assertEqual((manifest_of(backup)["format"], manifest_of(backup)["degraded"]), (3, False))
         self.assertEqual(state_of(backup), as_state({**CARTS, "far": "v"}, "carts"))
         target = self.enterContext(Node("--partitions", "16"))
         self.assertEqual(self.restore(target), {"written": len(CARTS) + 1})

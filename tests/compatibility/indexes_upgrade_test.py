@@ -35,7 +35,7 @@ class FirstIndex(unittest.TestCase):
         wait_until(lambda: n1.kvctl(*CREATE).returncode == DONE, "the index")
 
         backups = self.enterContext(tempfile.TemporaryDirectory(prefix="ringkv-test-"))
-        self.assertEqual(n1.kvctl("backup", "create", backups).returncode, DONE)
+        old("backup", "create", backups)
         for words in (("backup", "verify", backups, "--against-cluster"), ("restore", backups, "--mode", "overwrite"),
                       ("put", "bob", '{"n": 1}'), ("scan",), ("dump",), ("bucket", "list"), ("transfers",), ("scrub",),
                       ("bucket", "set", "", "--w", "3")):

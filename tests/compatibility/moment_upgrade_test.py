@@ -1,4 +1,4 @@
-"""Backups have no moment while a member runs release 0.4.0. That release's kvctl works with those that have one.
+"""Backups have no moment while a member runs release 0.4.0. They have format 3 once all members are new.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/compatibility/moment_upgrade_test.py
 """
@@ -11,7 +11,7 @@ from processes import DONE, FAILED, FORBIDDEN, LONG, run, wait_converged, wait_j
 
 @unittest.skipUnless(LONG, "for --long")
 class FirstMoment(BackupCase):
-    def test_it_needs_new_members_and_old_tools_share_the_chain(self) -> None:
+    def test_it_needs_new_members_and_old_tools_share_the_chain_until_then(self) -> None:
         cluster = self.enterContext(VersionedCluster([V0_4, NEW, NEW], flags=("--partitions", "16")))
         n1, n2, _ = cluster.live()
         wait_joined(n2)
@@ -24,14 +24,17 @@ class FirstMoment(BackupCase):
             self.assertIn(b"release", refused.stderr)
             self.assertIn(b"release", ctl(node, "dump", "--moment", code=FORBIDDEN).stderr)
 
+        old = (program("kvctl", V0_4), "--node", n2.address, "backup")
+        for words in (("verify", self.backups, "--against-cluster"), ("create", self.backups)):
+            answer = run(*old, *words)
+            self.assertEqual(answer.returncode, DONE, answer.stderr)
+
         cluster.restart(n1, NEW)
         wait_converged(n1)
         self.check(create(n1, self.backups), as_state(numbered(100)))
-        for words in (("verify", self.backups, "--against-cluster"), ("create", self.backups)):
-            answer = run(program("kvctl", V0_4), "--node", n1.address, "backup", *words)
-            self.assertEqual(answer.returncode, DONE, answer.stderr)
+        self.assertIn(b"use a newer ringkv", run(*old, "create", self.backups).stderr)
         self.assertEqual([(one["kind"], one["one_moment"]) for one in self.offline("list")["backups"]],
-                         [("full", False), ("incremental", False), ("incremental", True), ("incremental", False)])
+                         [("full", False), ("incremental", False), ("incremental", False), ("full", True)])
 
 
 if __name__ == "__main__":

@@ -55,14 +55,10 @@ class OldClient(BackupCase):
             self.assertEqual((len(self.ids()), list(self.scratch.glob("mail*"))), (1, []))
             self.assertEqual(len(old_kvctl(node, "dump").stdout.splitlines()), 20)
 
-    def test_reads_new_backups_until_one_has_an_ordered_bucket(self):
+    def test_refuses_a_directory_with_a_newer_format(self):
         with Node() as node:
             fill(node, numbered(20))
-            full = create(node, self.backups)
-            old_kvctl(node, "backup", "verify", self.backups, "--against-cluster")
-            ctl(node, *CREATE_MAIL)
-            increment = create(node, self.backups)
-            self.assertEqual(increment["parent"], full["id"])
+            create(node, self.backups)
             for words in (("backup", "verify", self.backups), ("backup", "prune", self.backups, "--keep", "1"),
                           ("restore", self.backups)):
                 self.assertIn(b"use a newer ringkv", old_kvctl(node, *words, code=WRONG_USE).stderr)

@@ -48,7 +48,7 @@ class Directories(FixtureCase):
             self.assertEqual((statistics["store.log_damaged"], statistics["partitions.incomplete"]), (0, 0))
             stop(node)
 
-    def test_the_absent_node_catches_up_and_the_backup_chain_goes_on(self):
+    def test_the_absent_node_catches_up_and_a_new_chain_begins_beside_the_old_one(self):
         self.start_all()
         absent = self.cluster[ABSENT]
         wait_until(lambda: statistic(absent, absent, "bucket_drop.erased") == len(release_0_2.IN_REUSED_BUCKET),
@@ -57,9 +57,9 @@ class Directories(FixtureCase):
         self.assertEqual(absent.kvctl("get", EXPIRED[1]).returncode, NOT_FOUND)
 
         directory = unpack(ARCHIVE, "backups", self.n1.directory)
-        increment = absent.json("backup", "create", directory, "--strict", "--timeout", "30s")
-        self.assertEqual(increment["parent"], RECORDED["backups"][-1]["id"])
-        self.assertEqual(state_of(directory / increment["id"]), CONTENTS)
+        backup = absent.json("backup", "create", directory, "--strict", "--timeout", "30s")
+        self.assertEqual(backup["kind"], "full")
+        self.assertEqual(state_of(directory / backup["id"]), CONTENTS)
 
     def test_the_old_keys_and_tokens_work_and_typed_values_take_updates(self):
         self.start_all()

@@ -75,7 +75,7 @@ class SecureUpgrade(unittest.TestCase):
         succeed(new.run("bucket", "create", "carts"))
         wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
         succeed(new.run("--bucket", "carts", "incr", "alice", "7"))
-        succeed(new.run("--bucket", "carts", "backup", "create", backups))
+        succeed(old.run("--bucket", "carts", "backup", "create", backups))
         succeed(new.run("bucket", "drop", "carts", "--yes"))
         self.assertEqual(self.nodes[0].json("ring")["features"], ["bucket-drop", "tls", "typed-values"])
 

@@ -197,7 +197,8 @@ class EveryMetric(unittest.TestCase):
             load(node, ((f"k{number}", chance.randbytes(500).hex()) for number in range(200)))
             began = int(time.time())
             done(node.kvctl("backup", "create", node.directory / "backup"))
-            self.see([node], "last_backup_timestamp_seconds")
+            for kind in ("", "_moment", "_attempt"):
+                self.see([node], f"last_backup{kind}_timestamp_seconds")
             backup_time = Scrape(node).sum("ringkv_last_backup_timestamp_seconds")
             self.assertTrue(began <= backup_time <= time.time(), backup_time)
             done(node.kvctl("compact"))
@@ -208,6 +209,8 @@ class EveryMetric(unittest.TestCase):
                 done(node.kvctl("get", "k0"))
             done(node.kvctl("fault", "disk-full", "n1", "on"))
             node.kvctl("put", "k", "v")
+            done(node.kvctl("backup", "create", node.directory / "backup"))  # A full disk gives no moment.
+            self.see([node], "last_backup_missed_moment_timestamp_seconds")
             self.see([node], "puts_refused", "request_errors_total")
             done(node.kvctl("fault", "disk-full", "n1", "off"))
 

@@ -1,4 +1,4 @@
-"""Makes backups during the transfers. Afterwards, it restores each one that has a moment into a spare node."""
+"""Makes backups during the transfers. Afterwards, it checks their chain, and restores those that have a moment."""
 import json
 import pathlib
 import random
@@ -7,7 +7,7 @@ import subprocess
 from clients import Load
 from faulty_cluster import SETTLE_S, FaultyCluster
 from history import Fields, History, Refused
-from processes import DONE, FAILED, Node, dump, run
+from processes import DONE, FAILED, Node, dump, run, wait_until
 from transfer_ports import ACCOUNT_BUCKET, LEDGER_BUCKET
 
 BACKUP_PAUSE_S = 2
@@ -28,6 +28,24 @@ class TransferBackups(Load):
         """Tells whether it has made a backup of one moment."""
         call = self._history.begin(port="kvctl", site=None, type="backup", verb="create", key="", waits=True)
         return bool(self._history.perform(call, lambda: self._create(node)).get("one_moment"))
+
+    def check_chain(self, node: Node) -> None:
+        """The chain that has grown under the faults must hold what a full backup of the quiet cluster holds.
+
+        A full backup before the increment and one after it show that the cluster was quiet in between.
+        """
+        def digest_in(folder: str, *flags: str) -> str:
+            answer = node.kvctl("--json", "backup", "create", self._folder / folder, *flags, timeout=SETTLE_S)
+            return str(json.loads(answer.stdout)["content_digest"]) if answer.returncode == DONE else ""
+
+        def is_compared() -> bool:
+            before, chain, after = digest_in("control", "--full"), digest_in("backups"), digest_in("control", "--full")
+            if not before or not chain or before != after:
+                return False
+            assert chain == before, "the chain of backups differs from a full backup"
+            return True
+
+        wait_until(is_compared, "a quiet cluster for the comparison of the backups", SETTLE_S)
 
     def restore_all(self) -> dict[str, Fields]:
         """Returns the "balances" and the "ledger" for each backup's id."""

@@ -237,8 +237,6 @@ class OwnCa(FilesCase):
         for connection in half_open:
             connection.sendall(b"\x16\x03\x01\x02\x00")
 
-        self.local(node, "put", "a", "b")
-
         def is_closed(connection):
             connection.setblocking(False)
             with contextlib.suppress(BlockingIOError):
@@ -247,6 +245,8 @@ class OwnCa(FilesCase):
 
         # The port has 256 places. Which connections got them depends on the order in which the node saw their bytes.
         wait_until(lambda: sum(map(is_closed, half_open)) >= len(half_open) - 256, "the surplus handshakes to be ended")
+        # kvctl waits only a second for its handshake, so the node must have worked off the crowd first.
+        self.local(node, "put", "a", "b")
         self.assertEqual(sum(map(is_closed, silent)), 0)
         self.assertFalse(is_closed(half_open[-1]))
 

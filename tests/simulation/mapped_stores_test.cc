@@ -74,7 +74,7 @@ TEST_F(MappedStores, ReadOnlyAPagesWorthOfPositions) {
 
 TEST_F(MappedStores, ExportASmallBucketFromAPin) {
   const CutReport cut = *backup::cut_report_from(ask_at('1', ClientCut()));
-  SimulatedBackup copy(cut, {.buckets = {"rows"}});
+  SimulatedBackup copy(cut, {.bucket = "rows"});
 
   EXPECT_LE(records_read_by([&] { EXPECT_EQ(copy_rest(*this, '1', copy), Status()); }), kOfOneWalk);
 
@@ -86,7 +86,7 @@ TEST_F(MappedStores, ShowAPinTheKeysThatWereErasedSince) {
   EXPECT_EQ(ask_at('1', ClientDropBucket{"rows"}).status, Status());
   await("the erasure", [this] { return figure("bucket_drop.erased") == kSmall; });
 
-  SimulatedBackup copy(cut, {.buckets = {"rows"}});
+  SimulatedBackup copy(cut, {.bucket = "rows"});
   EXPECT_EQ(copy_rest(*this, '1', copy), Status());
 
   EXPECT_EQ(copy.keys().size(), kSmall);

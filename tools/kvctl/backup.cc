@@ -86,7 +86,10 @@ int report_creation(const Target& target, const BackupReport& report, const std:
 int create_and_upload(Session& session, const CreateBackupVerb& verb, const BackupOptions& options,
                       BackupMeter& meter) {
   const Result<Upload> upload = Upload::prepare(verb.upload, verb.directory);
-  if (!upload.ok()) return fail(upload.status());
+  if (!upload.ok()) {
+    note_backup_attempt(session.store(), options);
+    return fail(upload.status());
+  }
   Result<BackupReport> report = create_unnoted_backup(session.store(), verb.directory, options);
   const Result<std::string> snapshot =
       report.ok() ? upload->send(report->backup, options.on_progress) : report.status();

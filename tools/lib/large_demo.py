@@ -1,4 +1,4 @@
-"""Measures what small buckets cost beside many other keys, on one node with the default partitions and memory.
+"""Measures what small buckets and backups cost beside many keys, on one node with the default memory.
 
 It loads two stores with values of 100 bytes, one with --keys keys and one with a tenth of them. For each operation it
 prints a claim, and at the end a table of the node's CPU time, the bytes that it read, and the elapsed time. The store
@@ -12,6 +12,7 @@ Example of a short run: tools/demo large --keys 100000
 import argparse
 import fcntl
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -105,6 +106,7 @@ def prepare(store: Store) -> None:
     else:
         say(f"loading {store.keys:,} keys")
         store.load()
+    shutil.rmtree(store.backups, ignore_errors=True)  # They may be of another release.
     store.drop_small_buckets()
     create_small_buckets(store)
     store.kvctl("compact")

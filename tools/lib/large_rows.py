@@ -4,8 +4,10 @@ A row's function gets an idle node that has just restarted. It puts what counts 
 returns a Finding. Claims rest on counts and bytes, because times depend on the machine.
 """
 import json
+import shutil
 import time
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from functools import partial
 
@@ -156,7 +158,38 @@ def sweep(store: Store) -> Finding:
     return Finding(erased > 0, f"{erased:.0f} expired values are erased during 15 puts with a ttl of 1 s")
 
 
+Meter = Callable[[Store], AbstractContextManager[None]]
+
+
+def back_up(store: Store) -> dict[str, int]:
+    return dict(json.loads(store.kvctl("--json", "backup", "create", store.backups, "--rate", "2GB")))
+
+
+def full_backup(meter: Meter, store: Store) -> Finding:
+    """Beside the large bucket there are four with keys, and the empty default bucket."""
+    shutil.rmtree(store.backups, ignore_errors=True)
+    with meter(store):
+        report = back_up(store)
+    return counted(report["keys"], store.keys + sum(SMALL_BUCKETS.values()), "keys")
+
+
+def increment(meter: Meter, store: Store) -> Finding:
+    """The first backup takes in what earlier rows have changed, or is the full one."""
+    back_up(store)
+    changed = store.keys // 1000
+    store.fill(LARGE_BUCKET, changed)
+    store.restart()
+    with meter(store):
+        report = back_up(store)
+    return counted(report["keys_written"], changed, "changed keys")
+
+
 ROWS = [
+    # These rows come first, because later ones change the small buckets.
+    Row("full backup, on the node", partial(full_backup, Store.measuring), bytes_read_max=None),
+    Row("full backup, in kvctl", partial(full_backup, Store.measuring_kvctl)),
+    Row("backup of 0.1 % changes, on the node", partial(increment, Store.measuring), bytes_read_max=None),
+    Row("backup of 0.1 % changes, in kvctl", partial(increment, Store.measuring_kvctl)),
     Row("list 1,000 keys", partial(read_all, "scan")),
     Row("dump 1,000 keys", partial(read_all, "dump")),
     Row("index 1,000 keys", build_index),

@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import resource
 import socket
 import subprocess
 import time
@@ -43,6 +44,7 @@ class Store:
     def __init__(self, folder: Path, keys: int, *, programs: Path, timeout_seconds: int) -> None:
         self.keys = keys
         self.cost: Cost | None = None  # of the last measurement, even if that failed
+        self.backups = folder / "backups"
         self._folder = folder
         self._programs = programs
         self._timeout_seconds = timeout_seconds
@@ -122,6 +124,19 @@ class Store:
     def kvctl(self, *words: object, standard_input: str = "") -> str:
         return self._run(self._programs / "kvctl", "--node", self._addresses["client"],
                          "--timeout", f"{self._timeout_seconds}s", *words, standard_input=standard_input)
+
+    @contextmanager
+    def measuring_kvctl(self) -> Iterator[None]:
+        """Sets `cost` to the CPU time of the programs that run in the block. It counts no bytes."""
+        def spent() -> Cost:
+            usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+            return Cost(usage.ru_utime + usage.ru_stime, 0, time.monotonic())
+
+        before = spent()
+        try:
+            yield
+        finally:
+            self.cost = spent() - before
 
     def fill(self, bucket: str, keys: int, value_bytes: int = VALUE_BYTES) -> None:
         """Puts the keys bench:0 and up, as kvbench does before it measures gets. This has no time limit."""

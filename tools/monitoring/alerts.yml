@@ -144,6 +144,25 @@ groups:
         annotations:
           summary: "The latest finished backup began more than 36 hours ago, or its time lies in the future."
 
+      - alert: RingkvBackupNeverWorked
+        expr: >-
+          max by (job) (ringkv_last_backup_attempt_timestamp_seconds) > 0
+          and max by (job) (ringkv_last_backup_timestamp_seconds) == 0
+        for: 12h
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups have been tried for 12 hours, and none has finished."
+
+      # Backups with --moment off miss no moment, so they don't raise this alert.
+      - alert: RingkvBackupMomentStale
+        expr: >-
+          time() - max by (job) (ringkv_last_backup_moment_timestamp_seconds) > 36 * 3600
+          and time() - max by (job) (ringkv_last_backup_missed_moment_timestamp_seconds > 0) < 36 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups finish without the moment that they want, and none has had one for 36 hours."
+
       # A node without a certificate reports 0. A node that issues its own renews it when a third of the lifetime is left.
       - alert: RingkvCertificateExpiring
         expr: >-

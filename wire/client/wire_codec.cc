@@ -200,10 +200,13 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_cut(scan.exported->cut);
   range.set_keeper(scan.exported->keeper);
   range.set_salvage(scan.exported->salvage);
+  if (scan.selection() != nullptr) range.set_selection(encode_selection(*scan.selection()));
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
-  if (scan.has_range_options() || scan.reads_index()) request.mutable_routing();
+  if (scan.has_range_options() || scan.reads_index() || scan.selection() != nullptr)
+    request.mutable_routing();
+  if (scan.selection() != nullptr) return fill_scan(scan, *request.mutable_selected_export());
   if (scan.reads_index()) return fill_scan(scan, *request.mutable_index_scan());
   fill_scan(scan, scan.has_range_options() ? *request.mutable_range() : *request.mutable_scan());
 }
@@ -222,6 +225,14 @@ ClientScan body_from(const wire::Scan& message) {
   scan.index = {message.index(), {message.equal().begin(), message.equal().end()}};
   scan.scope = {scope_from(message), message.site()};
   return scan;
+}
+
+Result<ClientRequest::Body> selected_export_from(const wire::Scan& message) {
+  SharedSelection selection = decode_selection(message.exported().selection());
+  if (!selection) return invalid_argument("an export with a malformed list of tokens");
+  ClientScan scan = body_from(message);
+  scan.exported->selection = std::move(selection);  // A message without a range has no selection either.
+  return ClientRequest::Body(std::move(scan));
 }
 
 void fill(const ClientWatch& watch, wire::ClientRequest& request) {
@@ -262,10 +273,20 @@ void fill(const ClientSurvey& survey, wire::ClientRequest& request) {
   message.set_all_buckets(survey.all_buckets);
   message.set_digests(survey.digests);
   message.set_finished_backup_ms(survey.finished_backup_ms);
+  message.set_had_moment(survey.had_moment);
+  message.set_missed_moment(survey.missed_moment);
+  message.set_begins_backup(survey.begins_backup);
 }
 
 ClientSurvey body_from(const wire::AskSurvey& message, const std::string& node) {
-  return {node, message.bucket(), message.all_buckets(), message.digests(), message.finished_backup_ms()};
+  return {node,
+          message.bucket(),
+          message.all_buckets(),
+          message.digests(),
+          message.finished_backup_ms(),
+          message.had_moment(),
+          message.missed_moment(),
+          message.begins_backup()};
 }
 
 void fill(const ClientCut& cut, wire::ClientRequest& request) {
@@ -519,6 +540,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_scan()) return Body(body_from(request.scan()));
   if (request.has_range()) return Body(body_from(request.range()));
   if (request.has_index_scan()) return Body(body_from(request.index_scan()));
+  if (request.has_selected_export()) return selected_export_from(request.selected_export());
   if (request.has_watch()) return Body(body_from(request.watch()));
   if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan(), /*watches_group=*/false));
   if (request.has_watch_group()) return Body(body_from(request.watch_group(), /*watches_group=*/true));

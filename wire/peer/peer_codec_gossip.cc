@@ -118,7 +118,10 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_takeover_ready(state.takeover_ready);
   body.set_bears(state.bears);
   body.set_taken_in(state.taken_in);
-  body.set_last_backup_ms(state.last_backup_ms);
+  body.set_last_backup_ms(state.backups.finished_ms);
+  body.set_last_backup_moment_ms(state.backups.moment_ms);
+  body.set_last_backup_missed_moment_ms(state.backups.missed_moment_ms);
+  body.set_last_backup_attempt_ms(state.backups.attempt_ms);
   body.set_transfer_limit(state.transfer_limit);
   body.set_transfer_limit_set_at(state.transfer_limit_set_at);
   body.set_forgetful(state.forgetful);
@@ -177,7 +180,8 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.takeover_ready = body.takeover_ready();
   state.bears = body.bears();
   state.taken_in = body.taken_in();
-  state.last_backup_ms = body.last_backup_ms();
+  state.backups = {body.last_backup_ms(), body.last_backup_moment_ms(), body.last_backup_missed_moment_ms(),
+                   body.last_backup_attempt_ms()};
   state.transfer_limit = body.transfer_limit();
   state.transfer_limit_set_at = body.transfer_limit_set_at();
   state.forgetful = body.forgetful();

@@ -201,6 +201,8 @@ void fill(const ReplicaScan& scan, peer_wire::ReplicaScan& body) {
   body.set_upper(scan.bounds.upper);
   body.set_reverse(scan.bounds.reverse);
   body.set_cut(scan.cut);
+  body.set_records_needed(scan.records_needed);
+  if (scan.selection) body.set_selection(encode_selection(*scan.selection));
 }
 
 ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
@@ -216,6 +218,9 @@ ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
   scan.may_skip_audit = body.may_skip_audit();
   scan.bounds = {body.lower(), body.upper(), body.reverse()};
   scan.cut = body.cut();
+  scan.records_needed = body.records_needed();
+  if (body.has_selection()) scan.selection = decode_selection(body.selection());
+  if (body.has_selection() && !scan.selection) in.fail("selection");
   return scan;
 }
 
@@ -229,6 +234,8 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   body.set_last(reply.last);
   body.set_at_end(reply.at_end);
   body.set_cut(reply.cut);
+  body.set_selected(reply.selected);
+  body.mutable_changed()->Add(reply.changed.begin(), reply.changed.end());
   body.set_unaudited(reply.unaudited);
   if (reply.floors.empty()) return;
   ByteWriter writer(*body.mutable_floors());
@@ -254,6 +261,8 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   reply.last = body.last();
   reply.at_end = body.at_end();
   reply.cut = body.cut();
+  reply.selected = body.selected();
+  reply.changed.assign(body.changed().begin(), body.changed().end());
   reply.unaudited = body.unaudited();
   ByteReader floors(body.floors());
   if (!floors.at_end()) reply.closed = unpack_actors(floors);

@@ -125,6 +125,7 @@ void fill(const HintPut& put, peer_wire::HintPut& body) {
   body.set_key(put.key);
   body.set_conflict(static_cast<uint32_t>(put.conflict));
   body.set_buffered(!put.sync);
+  body.set_is_spare(put.is_spare);
 }
 
 Status append_values(const HintPut& put, WireCodec&, std::string& out) {
@@ -140,6 +141,7 @@ HintPut from_body(const peer_wire::HintPut& body, PeerIncoming& in) {
   if (put.key.empty()) in.fail("key");
   put.conflict = in.choice(body.conflict(), Conflict::kLastWriterWins, "conflict rule");
   put.sync = !body.buffered();
+  put.is_spare = body.is_spare();
   put.record = std::make_shared<const std::string>(in.take_all_values());
   return put;
 }

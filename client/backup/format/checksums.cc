@@ -36,7 +36,7 @@ Result<std::vector<BackupDamage>> Checksums::check(const Directory& directory, c
   std::vector<BackupDamage> damage;
   for (const auto& [index, slice] : manifest.slices) {
     if (!slice.file) continue;
-    const std::string name = manifest.id + '/' + file_name_of(index);
+    const std::string name = manifest.id + '/' + file_name_of(index, manifest.format());
     const Status status = check_file(directory.path_of(name), *slice.file);
     if (status.ok()) continue;
     if (status.code() != StatusCode::kCorruption) return status;

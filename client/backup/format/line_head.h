@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "ringkv/whole_key_types.h"
+
 namespace ringkv::backup {
 
 // Files are sorted by this.
@@ -18,9 +20,15 @@ struct Position {
 
 struct LineHead {
   Position position;
-  std::string hash = {};  // as in ExportedKey; empty if the key is gone
+  std::string hash = {};  // as in ExportedKey, or a fingerprint in hex; empty if the key is gone
 
   bool is_gone() const { return hash.empty(); }
+};
+
+// A key as the cluster has sent it.
+struct StreamedKey {
+  LineHead head;
+  WholeKey whole;
 };
 
 }  // namespace ringkv::backup

@@ -13,6 +13,7 @@ namespace {
 constexpr size_t kLineBufferBytes = size_t{64} << 10;
 constexpr size_t kBucketNameBytesMax = 64;
 constexpr size_t kLineHashBytes = 32;
+constexpr size_t kLineFingerprintBytes = 16;
 // No client is sent a key of more than 80 MiB. Each sibling or entry is counted with its overhead.
 constexpr size_t kLineMemoryMax = size_t{96} << 20;
 constexpr size_t kLinePartOverhead = 64;
@@ -101,7 +102,8 @@ Result<std::optional<LineHead>> LineReader::next() {
   if (!accept(R"(,"gone":true)")) {
     expect(R"(,"hash":)");
     head.hash = read_string(kLineHashBytes);
-    if (head.hash.size() != kLineHashBytes) fail("its hash is too short");
+    if (head.hash.size() != kLineHashBytes && head.hash.size() != kLineFingerprintBytes)
+      fail("its hash has a wrong length");
   }
   expect(R"(,"key_b64":)");
   head.position.key = read_base64(kKeyBytesMax);

@@ -1,7 +1,6 @@
 #include "client/backup/format/manifest.h"
 
 #include <algorithm>
-#include <bit>
 #include <limits>
 #include <stdexcept>
 #include <string_view>
@@ -76,13 +75,13 @@ std::string content_digest_of(const Manifest& manifest) {
   return sha256.finish();
 }
 
-Json slice_document(uint32_t index, const Slice& slice) {
+Json slice_document(uint32_t index, const Slice& slice, uint32_t format) {
   Json json = {{"slice", index},
                {"keys", slice.state.keys},
                {"digest", slice.state.digest},
                {"first_expiry_ms", slice.state.first_expiry_ms}};
   if (!slice.file) return json;
-  json["file"] = {{"name", file_name_of(index)},
+  json["file"] = {{"name", file_name_of(index, format)},
                   {"bytes", slice.file->bytes},
                   {"lines", slice.file->lines},
                   {"gone", slice.file->gone},
@@ -91,12 +90,12 @@ Json slice_document(uint32_t index, const Slice& slice) {
 }
 
 // A file's name is only checked. Paths are made from the number of the slice.
-Slice slice_from(const ParsedJson& json, uint32_t index) {
+Slice slice_from(const ParsedJson& json, uint32_t index, uint32_t format) {
   Slice slice{
       {number_field(json, "keys"), sha256_field(json, "digest"), number_field(json, "first_expiry_ms")}};
   if (!json.contains("file")) return slice;
   const ParsedJson& file = json["file"];
-  require(text_field(file, "name") == file_name_of(index), "name");
+  require(text_field(file, "name") == file_name_of(index, format), "name");
   const uint64_t lines = number_field(file, "lines");
   slice.file = {number_field(file, "bytes"), lines, number_field(file, "gone", lines),
                 sha256_field(file, "sha256")};
@@ -163,15 +162,6 @@ SurveyedBucket bucket_from(const ParsedJson& json) {
   return {settings, number_field(json, "generation")};
 }
 
-std::optional<std::string> partition_digest_from(const ParsedJson& json) {
-  if (json.is_number_unsigned() && json.get<uint64_t>() == 0) return std::nullopt;
-  require(json.is_string(), "partition_digests");
-  const auto text = json.get<std::string>();
-  std::string digest = from_base64(text).value_or("");
-  require(text.empty() || digest.size() == kPartitionDigestBytes, "partition_digests");
-  return digest;
-}
-
 Manifest head_from(const ParsedJson& json) {
   require(number_field(json, "format") <= kNewestFormat, "format");
   Manifest manifest{.id = text_field(json, "id"), .version = text_field(json, "version")};
@@ -199,18 +189,15 @@ Manifest manifest_from(const ParsedJson& json) {
   Manifest manifest = head_from(json);
   for (const ParsedJson& bucket : list_field(json, "buckets"))
     manifest.buckets.push_back(bucket_from(bucket));
-  require(number_field(json, "format") == format_for(manifest.buckets), "format");
+  manifest.has_fingerprints = number_field(json, "format") == kThirdFormat;
+  const uint32_t format = manifest.format();
+  require(number_field(json, "format") == format, "format");
   for (const ParsedJson& slice : list_field(json, "slices")) {
     const auto index = static_cast<uint32_t>(number_field(slice, "slice", kSlices - 1));
-    require(manifest.slices.emplace(index, slice_from(slice, index)).second, "slice");
+    require(manifest.slices.emplace(index, slice_from(slice, index, format)).second, "slice");
   }
   require(text_field(json, "content_digest") == content_digest_of(manifest), "content_digest");
-  for (const ParsedJson& digest : list_field(json, "partition_digests"))
-    manifest.partition_digests.push_back(partition_digest_from(digest));
-  const size_t partitions = manifest.partition_digests.size();
-  require(partitions == 0 || (std::has_single_bit(partitions) && partitions <= kPartitionsMax),
-          "partition_digests");
-  manifest.digests_confirmed = optional_flag(json, "digests_confirmed");
+  manifest.moment_is_off = optional_flag(json, "moment_is_off");
   manifest.one_moment = optional_flag(json, "one_moment");
   if (json.contains("completes")) manifest.completes = text_field(json, "completes");
   require(manifest.completes.empty() || is_backup_id(manifest.completes), "completes");
@@ -223,15 +210,19 @@ bool needs_second_format(const BucketInfo& bucket) {
   return !bucket.separator.empty() || is_consistent(bucket) || bucket.scope == Scope::kLocal;
 }
 
-uint32_t format_for(const std::vector<SurveyedBucket>& buckets) {
+uint32_t Manifest::format() const {
+  if (has_fingerprints) return kThirdFormat;
   const auto is_newer = [](const SurveyedBucket& bucket) { return needs_second_format(bucket.settings); };
   return std::any_of(buckets.begin(), buckets.end(), is_newer) ? kSecondFormat : kFirstFormat;
 }
 
-std::string file_name_of(uint32_t slice) { return hex(slice).substr(14) + ".jsonl.gz"; }
+std::string file_name_of(uint32_t slice, uint32_t format) {
+  return hex(slice).substr(14) + (format < kThirdFormat ? ".jsonl.gz" : ".jsonl.zst");
+}
 
 std::string encode_manifest(const Manifest& manifest) {
-  Json json = {{"format", format_for(manifest.buckets)}, {"id", manifest.id}};
+  const uint32_t format = manifest.format();
+  Json json = {{"format", format}, {"id", manifest.id}};
   if (!manifest.parent.empty()) {
     json["parent"] = manifest.parent;
     json["parent_sha256"] = manifest.parent_sha256;
@@ -242,6 +233,7 @@ std::string encode_manifest(const Manifest& manifest) {
   json["started_at_ms"] = manifest.started_at_ms;
   json["ended_at_ms"] = manifest.ended_at_ms;
   json["one_moment"] = manifest.one_moment;
+  if (manifest.moment_is_off) json["moment_is_off"] = true;
   if (!manifest.completes.empty()) json["completes"] = manifest.completes;
   json["degraded"] = manifest.degraded;
   json["warnings"] = manifest.warnings;
@@ -249,11 +241,9 @@ std::string encode_manifest(const Manifest& manifest) {
   json["buckets"] = Json::array();
   for (const SurveyedBucket& bucket : manifest.buckets) json["buckets"].push_back(bucket_document(bucket));
   json["slices"] = Json::array();
-  for (const auto& [index, slice] : manifest.slices) json["slices"].push_back(slice_document(index, slice));
-  if (manifest.digests_confirmed) json["digests_confirmed"] = true;
-  Json& digests = json["partition_digests"] = Json::array();
-  for (const std::optional<std::string>& digest : manifest.partition_digests)
-    digests.push_back(digest ? Json(base64(*digest)) : Json(0));
+  for (const auto& [index, slice] : manifest.slices)
+    json["slices"].push_back(slice_document(index, slice, format));
+  if (format < kThirdFormat) json["partition_digests"] = Json::array();  // Releases up to 0.5.0 demand it.
   return one_line(json) + '\n';
 }
 

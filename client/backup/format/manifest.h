@@ -16,12 +16,11 @@ namespace ringkv::backup {
 
 inline bool is_consistent(const BucketInfo& bucket) { return bucket.conflict == "consistent"; }
 
-// A backup gets the lowest format that can describe it, so that older releases read as many as possible.
 inline constexpr uint32_t kFirstFormat = 1;
 inline constexpr uint32_t kSecondFormat = 2;  // It adds ordered, consistent and local buckets.
-inline constexpr uint32_t kNewestFormat = kSecondFormat;
+inline constexpr uint32_t kThirdFormat = 3;   // It has fingerprints, and is compressed with zstd.
+inline constexpr uint32_t kNewestFormat = kThirdFormat;
 bool needs_second_format(const BucketInfo& bucket);
-uint32_t format_for(const std::vector<SurveyedBucket>& buckets);
 
 inline constexpr size_t kManifestBytesMax = size_t{8} << 20;
 
@@ -32,8 +31,8 @@ inline constexpr uint64_t first_token_of_slice(uint32_t slice) { return uint64_t
 inline constexpr uint64_t last_token_of_slice(uint32_t slice) {
   return first_token_of_slice(slice) + ((uint64_t{1} << 58) - 1);
 }
-// "00.jsonl.gz" to "3f.jsonl.gz"
-std::string file_name_of(uint32_t slice);
+// "00.jsonl.zst" to "3f.jsonl.zst". Before format 3, the names end in ".gz".
+std::string file_name_of(uint32_t slice, uint32_t format);
 
 struct SliceFile {
   uint64_t bytes = 0;
@@ -67,16 +66,17 @@ struct Manifest {
   std::vector<std::string> warnings = {};
   std::vector<SurveyedBucket> buckets = {};
   std::map<uint32_t, Slice> slices = {};  // A finished backup has all 64.
-  // One for each partition of the cluster. Empty: none was recorded. Nothing: as in the parent.
-  std::vector<std::optional<std::string>> partition_digests = {};
-  // Releases up to 0.4.0 don't set this. Their backups can hold keys that the digests don't cover.
-  bool digests_confirmed = false;
-  bool one_moment = false;  // never in a checkpoint
+  bool one_moment = false;                // never in a checkpoint
   std::string completes = {};
+  bool has_fingerprints = false;
+  bool moment_is_off = false;  // The user has asked for no moment.
 
   // These describe the manifest's own file, and aren't stored in it.
   std::string sha256 = {};
   uint64_t bytes = 0;
+
+  // Without fingerprints, it is the lowest that can describe the buckets, so that older releases read it.
+  uint32_t format() const;
 };
 
 std::string encode_manifest(const Manifest& manifest);

@@ -1,8 +1,13 @@
 #include "client/backup/format/slice_digest.h"
 
-#include <array>
+#include <endian.h>
 
 namespace ringkv::backup {
+namespace {
+
+constexpr size_t kDigestPendingBytesMax = size_t{16} << 10;
+
+}  // namespace
 
 // A number is hashed as 8 bytes, big-endian, and a string or list has its length in front:
 //
@@ -28,18 +33,24 @@ void SliceDigest::add(std::string_view bucket, const WholeKey& whole) {
 }
 
 SliceState SliceDigest::finish() {
+  sha256_.add(pending_);
   state_.digest = sha256_.finish();
   return state_;
 }
 
 void SliceDigest::add_number(uint64_t number) {
-  std::array<char, 8> bytes{};
-  for (size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<char>(number >> (56 - 8 * i));
-  sha256_.add({bytes.data(), bytes.size()});
+  const uint64_t big_endian = htobe64(number);
+  pending_.append(reinterpret_cast<const char*>(&big_endian), sizeof big_endian);
 }
 
 void SliceDigest::add_bytes(std::string_view bytes) {
   add_number(bytes.size());
+  if (pending_.size() + bytes.size() <= kDigestPendingBytesMax) {
+    pending_ += bytes;
+    return;
+  }
+  sha256_.add(pending_);
+  pending_.clear();
   sha256_.add(bytes);
 }
 

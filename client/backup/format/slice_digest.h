@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "client/backup/format/manifest.h"
@@ -22,6 +23,7 @@ class SliceDigest {
   void add_bytes(std::string_view bytes);
 
   Sha256 sha256_;
+  std::string pending_;  // Hashing many small pieces one by one would cost more than their bytes do.
   SliceState state_;
 };
 

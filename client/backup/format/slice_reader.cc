@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/text.h"
-#include "client/backup/format/gzip_file.h"
+#include "client/backup/format/compressed_file.h"
 #include "client/backup/format/lines.h"
 
 namespace ringkv::backup {
@@ -14,12 +14,13 @@ namespace ringkv::backup {
 // One backup's file of the slice, and the line at which it stands.
 class SliceReader::Source {
  public:
-  Source(std::string name, File file, uint32_t slice, SliceFile recorded, const Separators& separators)
+  Source(std::string name, File file, uint32_t format, uint32_t slice, SliceFile recorded,
+         const Separators& separators)
       : name_(std::move(name)),
         slice_(slice),
         recorded_(std::move(recorded)),
-        gzip_(std::move(file)),
-        lines_([this](char* buffer, size_t bytes_max) { return gzip_.read(buffer, bytes_max); }, separators) {
+        file_(std::move(file), format),
+        lines_([this](char* buffer, size_t bytes_max) { return file_.read(buffer, bytes_max); }, separators) {
   }
 
   const std::string& name() const { return name_; }
@@ -48,7 +49,7 @@ class SliceReader::Source {
   const std::string name_;
   const uint32_t slice_;
   const SliceFile recorded_;
-  GzipReader gzip_;
+  CompressedReader file_;
   LineReader lines_;
   std::optional<LineHead> head_;
   uint64_t gone_ = 0;
@@ -60,14 +61,14 @@ SliceReader::SliceReader(const Chain& chain, uint32_t slice, size_t backups_skip
   for (const Manifest& manifest : std::span(chain.manifests).subspan(backups_skipped)) {
     const std::optional<SliceFile>& recorded = manifest.slices.at(slice).file;
     if (!recorded) continue;
-    const std::string name = manifest.id + '/' + file_name_of(slice);
+    const std::string name = manifest.id + '/' + file_name_of(slice, manifest.format());
     Result<File> file = File::open(directory_ + '/' + name);
     if (!file.ok()) {
       fail(name, file.status());
       return;
     }
     advance(*sources_.emplace_back(
-        std::make_unique<Source>(name, *std::move(file), slice, *recorded, separators)));
+        std::make_unique<Source>(name, *std::move(file), manifest.format(), slice, *recorded, separators)));
   }
 }
 

@@ -9,9 +9,10 @@
 
 namespace ringkv::backup {
 
-SliceWriter::SliceWriter(const std::string& folder, uint32_t slice)
-    : path_(folder + '/' + file_name_of(slice)),
+SliceWriter::SliceWriter(const std::string& folder, uint32_t slice, uint32_t format)
+    : path_(folder + '/' + file_name_of(slice, format)),
       slice_(slice),
+      format_(format),
       lines_([this](std::string_view bytes) { return compress(bytes); }) {}
 
 Status SliceWriter::write(const LineHead& head, const WholeKey& whole) {
@@ -36,15 +37,15 @@ Status SliceWriter::keep(const Position& position, const WholeKey& whole) {
 
 Result<Slice> SliceWriter::finish() {
   if (Status status = lines_.flush(); !status.ok()) return status;
-  if (!gzip_) {
+  if (!compressed_) {
     // An interrupted run may have left a file.
     if (::unlink(path_.c_str()) != 0 && errno != ENOENT) return file_error("remove", path_, errno);
     return Slice{digest_.finish()};
   }
-  Result<std::string> sha256 = gzip_->finish();
+  Result<std::string> sha256 = compressed_->finish();
   if (!sha256.ok()) return sha256.status();
   file_.sha256 = *std::move(sha256);
-  file_.bytes = gzip_->file_bytes();
+  file_.bytes = compressed_->file_bytes();
   return Slice{digest_.finish(), file_};
 }
 
@@ -57,10 +58,10 @@ Status SliceWriter::check_order(const Position& position) {
 }
 
 Status SliceWriter::compress(std::string_view bytes) {
-  if (gzip_) return gzip_->write(bytes);
+  if (compressed_) return compressed_->write(bytes);
   Result<File> file = File::create(path_);
   if (!file.ok()) return file.status();
-  return gzip_.emplace(*std::move(file)).write(bytes);
+  return compressed_.emplace(*std::move(file), format_).write(bytes);
 }
 
 }  // namespace ringkv::backup

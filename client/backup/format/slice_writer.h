@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "client/backup/format/gzip_file.h"
+#include "client/backup/format/compressed_file.h"
 #include "client/backup/format/lines.h"
 #include "client/backup/format/slice_digest.h"
 
@@ -14,7 +14,7 @@ namespace ringkv::backup {
 // Keys must come in the order of the files. The file is only made if it has a line.
 class SliceWriter {
  public:
-  SliceWriter(const std::string& folder, uint32_t slice);
+  SliceWriter(const std::string& folder, uint32_t slice, uint32_t format);
   SliceWriter(const SliceWriter&) = delete;
   SliceWriter& operator=(const SliceWriter&) = delete;
 
@@ -32,7 +32,8 @@ class SliceWriter {
 
   const std::string path_;
   const uint32_t slice_;
-  std::optional<GzipWriter> gzip_;
+  const uint32_t format_;
+  std::optional<CompressedWriter> compressed_;
   LineWriter lines_;
   SliceFile file_;
   SliceDigest digest_;

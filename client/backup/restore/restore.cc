@@ -64,10 +64,11 @@ std::set<std::string> consistent_targets(const Manifest& manifest, const Selecti
 // The part of a restore that follows the verification of the backup.
 class RestoreRun {
  public:
-  RestoreRun(Store& store, const RestoreOptions& options, const Chain& chain, Selection selection,
-             Survey survey, RestoreReport& report)
+  RestoreRun(Store& store, const RestoreOptions& options, const Directory& directory, const Chain& chain,
+             Selection selection, Survey survey, RestoreReport& report)
       : store_(store),
         options_(options),
+        directory_(directory),
         chain_(chain),
         survey_(std::move(survey)),
         existing_(target_generations(selection, survey_)),
@@ -159,6 +160,7 @@ class RestoreRun {
       warn(cat("backup ", manifest.id,
                " is degraded, so it may lack writes that were acknowledged; its manifest says why"));
     }
+    if (!manifest.one_moment) warn(no_moment_warning(directory_, manifest));
     report_.resumed = journal_.resumes();
     if (report_.resumed) {
       warn(cat("this continues an interrupted restore, and skips the keys that are done already; delete ",
@@ -270,6 +272,7 @@ class RestoreRun {
 
   Store& store_;
   const RestoreOptions& options_;
+  const Directory& directory_;
   const Chain& chain_;
   const Survey survey_;
   const BucketGenerations existing_;  // the selected buckets that the target had at the start
@@ -291,7 +294,8 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   const Result<std::string> id =
       choose_backup(*directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms()});
   if (!id.ok()) return id.status();
-  const Result<Chain> chain = verified_chain(*directory, *id, options.on_progress);
+  const Result<Chain> chain =
+      verified_chain(*directory, *id, options.on_progress, {.bucket = options.bucket});
   if (!chain.ok()) return chain.status();
   Result<Selection> selection = select_buckets(chain->newest(), options.bucket);
   if (!selection.ok()) return selection.status();
@@ -310,7 +314,8 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
   aim_at(*survey, chain->newest(), *selection);
-  return RestoreRun(store, options, *chain, *std::move(selection), *std::move(survey), report).run();
+  return RestoreRun(store, options, *directory, *chain, *std::move(selection), *std::move(survey), report)
+      .run();
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/plants.h"
+#include "base/requests/scan_selection.h"
 #include "base/text.h"
 #include "storage/typed/typed_view.h"
 
@@ -50,25 +52,58 @@ std::vector<Sibling> siblings_by_time(std::vector<Version> versions) {
   return siblings;
 }
 
+void keep_live(Record& record, uint64_t now_ms) {
+  std::erase_if(record.versions, [now_ms](const Version& version) { return !is_live(version, now_ms); });
+}
+
+// Adds the values of a record that has only live versions. Returns nothing if their join is empty.
+Result<std::optional<ExportedKey>> with_values(ExportedKey exported, Record record, uint64_t now_ms) {
+  if (!has_live_typed_version(record, now_ms)) {
+    exported.whole.siblings = siblings_by_time(std::move(record.versions));
+    return std::optional(std::move(exported));
+  }
+  Result<std::optional<Value>> joined = joined_value(record, now_ms);
+  if (!joined.ok())
+    return corruption(cat("key ", display_key(exported.whole.key), ": ", joined.status().message()));
+  if (!*joined) return std::optional<ExportedKey>();
+  Value& value = **joined;
+  exported.whole.siblings = {{std::move(value.bytes), value.expires_at_ms}};
+  exported.whole.type = value.type;
+  exported.whole.entries = std::move(value.entries);
+  return std::optional(std::move(exported));
+}
+
+bool expires_all_at_once(const Record& record) {
+  std::optional<uint64_t> expiry_ms;
+  for (const Version& version : record.versions) {
+    if (version.kind == VersionKind::kTombstone) continue;
+    if (expiry_ms && *expiry_ms != version.expires_at_ms) return false;
+    expiry_ms = version.expires_at_ms;
+  }
+  return true;
+}
+
 }  // namespace
 
 Result<std::optional<ExportedKey>> exported_key(const StorageKeyParts& parts, Record record, bool values,
                                                 uint64_t now_ms) {
-  std::erase_if(record.versions, [now_ms](const Version& version) { return !is_live(version, now_ms); });
+  keep_live(record, now_ms);
   if (record.versions.empty()) return std::optional<ExportedKey>();
   ExportedKey exported{parts.token, hash_of_versions(record.versions), {.key = std::string(parts.key)}};
-  if (values && has_live_typed_version(record, now_ms)) {
-    Result<std::optional<Value>> joined = joined_value(record, now_ms);
-    if (!joined.ok()) return corruption(cat("key ", display_key(parts.key), ": ", joined.status().message()));
-    if (!*joined) return std::optional<ExportedKey>();
-    Value& value = **joined;
-    exported.whole.siblings = {{std::move(value.bytes), value.expires_at_ms}};
-    exported.whole.type = value.type;
-    exported.whole.entries = std::move(value.entries);
-  } else if (values) {
-    exported.whole.siblings = siblings_by_time(std::move(record.versions));
-  }
-  return std::optional(std::move(exported));
+  if (!values) return std::optional(std::move(exported));
+  return with_values(std::move(exported), std::move(record), now_ms);
+}
+
+// Expiry changes no hash. A backup can drop a line that has expired as a whole, but it can't tell what is
+// left of a record whose values expire one by one.
+Result<std::optional<ExportedKey>> fingerprinted_key(const StorageKeyParts& parts, Record record,
+                                                     std::optional<Hash128> stored, uint64_t now_ms) {
+  const bool is_stable = expires_all_at_once(record) || planted(Plant::kFingerprintOfExpiringSibling);
+  const uint64_t fingerprint = stored && is_stable ? stored->low : kNoFingerprint;
+  keep_live(record, now_ms);
+  if (record.versions.empty()) return std::optional<ExportedKey>();
+  return with_values({parts.token, hex(fingerprint), {.key = std::string(parts.key)}}, std::move(record),
+                     now_ms);
 }
 
 }  // namespace ringkv

@@ -9,6 +9,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/arrival.h"
+#include "replication/protocol/quorum.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -43,6 +44,8 @@ Status check_export(const ClientScan& scan, const ExportRange& range, const Buck
   if (range.salvage && (range.cut != 0 || range.all_acknowledged))
     return invalid_argument("an export that salvages can't promise a moment or all acknowledged writes");
   if (scan.has_range_options()) return invalid_argument("an export takes no from, until or reverse");
+  if (range.selection && (!scan.prefix.empty() || !range.first_key.empty() || !scan.values || range.salvage))
+    return invalid_argument("an export with fingerprints reads whole tokens with their values from a quorum");
   if (std::max(range.first_token, token_at(after)) > range.last_token)
     return invalid_argument("the first token or the cursor of the export lies behind its last token");
   return {};
@@ -64,10 +67,38 @@ ScanBounds bounds_in_group(const ClientScan& scan, Token group, std::string_view
   return bounds;
 }
 
+// It is empty behind the last token of the ring.
+std::string position_behind(Token token) {
+  return token == std::numeric_limits<Token>::max() ? std::string() : position_before(token + 1);
+}
+
 void narrow_to_export(ScanBounds& bounds, const ExportRange& range, std::string_view bucket) {
-  const bool reaches_end = range.last_token == std::numeric_limits<Token>::max();
-  narrow(bounds, storage_key(range.first_token, bucket, range.first_key),
-         reaches_end ? std::string() : position_before(range.last_token + 1));
+  narrow(bounds, storage_key(range.first_token, bucket, range.first_key), position_behind(range.last_token));
+}
+
+// The owners that this bucket needs are enough for every bucket of the ring.
+BucketDescription strictest_bucket(const RingView& view) {
+  const uint32_t majority = majority_of(static_cast<uint32_t>(view.ring().read_list(0).size()));
+  BucketDescription strictest{
+      .name = "", .read_quorum = 1, .write_quorum = std::numeric_limits<uint32_t>::max()};
+  for (const BucketDescription& bucket : view.ring().description().buckets) {
+    const RequestScope scope = *scope_of(view, bucket, {Scope::kGlobal});
+    const uint32_t r = scope.default_r(bucket);
+    const uint32_t w = scope.default_w(bucket);
+    strictest.read_quorum = std::max(strictest.read_quorum, r == 0 ? majority : r);
+    strictest.write_quorum = std::min(strictest.write_quorum, w == 0 ? majority : w);
+  }
+  return strictest;
+}
+
+Status apply_selection(const ExportRange& range, const RingView& view, ScanRequest::Question& question) {
+  if (view.ring().epoch() < range.selection->epoch)
+    return unavailable(cat(view.name_of(view.self()), " doesn't have the ring of the backup yet"));
+  question.bounds = {position_before(range.first_token), position_behind(range.last_token)};
+  if (!range.selection->all_buckets) return {};
+  question.quorums = strictest_bucket(view);
+  question.scope = {};
+  return {};
 }
 
 }  // namespace
@@ -122,7 +153,11 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
   } else if (scan.exported) {
     question.after = std::max(question.after, position_before(scan.exported->first_token));
   }
-  if (scan.exported && bucket->separator) narrow_to_export(question.bounds, *scan.exported, question.bucket);
+  if (scan.selection() != nullptr) {
+    if (status = apply_selection(*scan.exported, view, question); !status.ok()) return status;
+  } else if (scan.exported && bucket->separator) {
+    narrow_to_export(question.bounds, *scan.exported, question.bucket);
+  }
   if (question.group && !question.after.empty() && !question.bounds.contains(question.after)) {
     return invalid_argument(
         cat("cursor ", display_key(scan.after),

@@ -84,7 +84,9 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
     return rank(a) < rank(b);
   });
   if (planted(Plant::kReadMinority) && question_.cut && !usable.empty()) return {{usable.front()}, 1};
-  ScanDemand demand{.bucket = view.ring().description().find_stored_bucket(question_.bucket),
+  ScanDemand demand{.bucket = question_.quorums
+                                  ? &*question_.quorums
+                                  : view.ring().description().find_stored_bucket(question_.bucket),
                     .scope = question_.scope,
                     .all_acknowledged = question_.exported && question_.exported->all_acknowledged,
                     .needs_majority = question_.lists_cursors || question_.cut};
@@ -104,14 +106,26 @@ size_t ScanRequest::owners_asked(Partition partition) const {
   }));
 }
 
-size_t ScanRequest::records_wanted() const {
-  const size_t lacking = question_.limit - page_keys_;
+Conflict ScanRequest::conflict_at(std::string_view storage_key, const RingView& view) const {
+  if (!reads_all_buckets()) return question_.conflict;
+  return conflict_of(*view.ring().description().find_stored_bucket(bucket_in(storage_key)));
+}
+
+// The keys of the page so far tell how many more of them fit.
+size_t ScanRequest::records_needed() const {
+  size_t lacking = question_.limit - page_keys_;
+  if (page_bytes_ > 0)
+    lacking = std::min(lacking, (kPageBytesMax - page_bytes_) * page_keys_ / page_bytes_ + 1);
   // Each round asks for more, the more tombstones the page has met. A long run of them then takes few rounds.
-  if (question_.group) return lacking + kSpareRecordsOfGroup + 4 * (records_seen_ - page_keys_);
+  return lacking + 4 * (records_seen_ - page_keys_);
+}
+
+size_t ScanRequest::records_wanted() const {
+  if (question_.group) return records_needed() + kSpareRecordsOfGroup;
   // Without bounds, the second record shows that the token has no other key.
   const bool is_one_token =
       question_.exported && question_.exported->first_token == question_.exported->last_token;
-  return is_one_token && question_.bounds == ScanBounds() ? 2 : lacking + 16;
+  return is_one_token && question_.bounds == ScanBounds() ? 2 : question_.limit - page_keys_ + 16;
 }
 
 bool ScanRequest::is_past_range(std::string_view position) const {
@@ -123,6 +137,8 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
   if (view.ring().description().has_dropped(question_.bucket))
     return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"));
   if (Status status = check_site_serves(view, question_.scope); !status.ok()) return status;
+  const TokenRange tokens = tokens_of_partition(partition, view.ring().partitions());
+  if (selection() != nullptr && !selection()->reads_any_of(tokens.first, tokens.last)) return {};
   ScanOwners found = choose_owners(view, partition);
   if (found.suffice()) {
     if (degraded_.empty()) degraded_ = std::move(found.shortfall);
@@ -173,7 +189,9 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
                 .values = question_.values,
                 .deadline = question_.deadline,
                 .bounds = question_.bounds,
-                .cut = question_.cut ? question_.cut->id() : 0};
+                .cut = question_.cut ? question_.cut->id() : 0,
+                .records_needed = question_.group ? 0 : static_cast<uint32_t>(records_needed()),
+                .selection = question_.exported ? question_.exported->selection : nullptr};
   return part;
 }
 
@@ -224,7 +242,7 @@ bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
          bounds.contains(entries.back().storage_key);
 }
 
-bool ScanRequest::on_reply(ReplicaScanReply reply) {
+bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
   const Part* part = find(reply.replica);
   if (part == nullptr || part->reply || reply.status.code() == StatusCode::kStaleEpoch) return false;
   if (question_.cut && reply.cut != question_.cut->id() && !planted(Plant::kNoEcho)) {
@@ -238,6 +256,18 @@ bool ScanRequest::on_reply(ReplicaScanReply reply) {
   if (!is_in_order(reply)) {
     failed_.push_back({reply.replica, "has answered with keys out of order"});
     return true;
+  }
+  if (selection() != nullptr && !reply.selected) {
+    failed_.push_back({reply.replica, "runs a release without fingerprints"});
+    return true;
+  }
+  if (reads_all_buckets()) {
+    // An owner may not have erased the records of a dropped bucket yet.
+    records_seen_ += std::erase_if(reply.entries, [&view](const ReplicaScanReply::Entry& entry) {
+      const std::optional<StorageKeyParts> parts = parse_storage_key(entry.storage_key);
+      return !parts || view.ring().description().find_stored_bucket(parts->bucket) == nullptr ||
+             parts->bucket == kSlotBucket;
+    });
   }
   held_bytes_ += bytes_of(reply);
   part_of(reply.replica).reply = std::move(reply);
@@ -299,8 +329,8 @@ std::string ScanRequest::horizon() const {
 }
 
 std::vector<std::string> ScanRequest::begin_gets() {
-  if (question_.conflict != Conflict::kLastWriterWins || question_.lists_cursors || salvages() ||
-      planted(Plant::kScanPastIntent))
+  const bool may_meet_intents = question_.conflict == Conflict::kLastWriterWins || reads_all_buckets();
+  if (!may_meet_intents || question_.lists_cursors || salvages() || planted(Plant::kScanPastIntent))
     return {};
   if (question_.cut) return begin_slot_reads();
   const std::string horizon = this->horizon();
@@ -429,9 +459,10 @@ Record ScanRequest::resolved(Partition partition, std::vector<Copy> copies) cons
   return merged(pointers_to(replies_of(partition, std::move(copies))));
 }
 
-Record ScanRequest::chosen(Partition partition, std::vector<Copy> copies, uint64_t now_ms) const {
+Record ScanRequest::chosen(Partition partition, std::vector<Copy> copies, Conflict conflict,
+                           uint64_t now_ms) const {
   if (!differ(partition, copies, now_ms)) return std::move(copies.front().record);
-  if (planted(Plant::kSkipLoneVersion) && question_.cut && question_.conflict == Conflict::kLastWriterWins) {
+  if (planted(Plant::kSkipLoneVersion) && question_.cut && conflict == Conflict::kLastWriterWins) {
     if (copies.size() == 1) return {};
     return copies[copies[0].record.context.highest_time < copies[1].record.context.highest_time ? 0 : 1]
         .record;
@@ -459,6 +490,10 @@ bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t
 Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   if (question_.cut && !planted(Plant::kExpireByReader)) now_ms = question_.cut->moment_ms();
   const std::string horizon = this->horizon();
+  if (selection() != nullptr && selection()->compares()) {
+    take_changes(horizon);
+    return {};
+  }
   Result<Copies> found = copies_up_to(horizon, view);
   if (!found.ok()) return found.status();
   const bool is_final = with_floors(view) || question_.lists_cursors ||
@@ -521,12 +556,7 @@ Status ScanRequest::take(Copies found, const std::string& horizon, const RingVie
       position_ = storage_key;
       continue;
     }
-    const Partition partition = partition_at(storage_key, view);
-    if (has_pinned_intent(copies)) with_intents_.insert(partition);
-    Record record = chosen(partition, std::move(copies), now_ms);
-    if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
-    if (question_.cut && !record.versions.empty()) question_.cut->settle(record.versions.front());
-    if (Status status = add(storage_key, std::move(record), now_ms); !status.ok()) return status;
+    if (Status status = take_key(storage_key, std::move(copies), view, now_ms); !status.ok()) return status;
     position_ = storage_key;
   }
   at_end_ = horizon.empty() || is_past_range(horizon);
@@ -534,6 +564,48 @@ Status ScanRequest::take(Copies found, const std::string& horizon, const RingVie
   full_ = page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax || records_seen_ >= kRecordsSeenMax ||
           ++rounds_ >= kRoundsMax;
   return {};
+}
+
+// Any one owner may be the only one that has an acknowledged write.
+void ScanRequest::take_changes(const std::string& horizon) {
+  for (const Part& part : parts_) {
+    for (const Token token : part.reply->changed) {
+      if (horizon.empty() || position_before(token) < horizon) changed_.push_back(token);
+    }
+    if (planted(Plant::kFingerprintsOfOneOwner)) break;
+  }
+  std::sort(changed_.begin(), changed_.end());
+  changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
+  at_end_ = horizon.empty() || is_past_range(horizon);
+  position_ = horizon;
+  full_ = true;
+}
+
+Status ScanRequest::take_key(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
+                             uint64_t now_ms) {
+  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+  if (!parts) return {};
+  const Partition partition = partition_at(storage_key, view);
+  const bool is_locked = has_pinned_intent(copies);
+  if (is_locked) with_intents_.insert(partition);
+  // An intent's slot can change the key's value, and leaves the record's hash as it is.
+  const bool is_plain = !copies.front().is_from_get && (!is_locked || planted(Plant::kFingerprintOfIntent));
+  std::optional<Hash128> stored;
+  if (selection() != nullptr && is_plain &&
+      (are_equal(partition, copies) || planted(Plant::kFingerprintOfMerge)))
+    stored = copies.front().hash;
+  const Conflict conflict = conflict_at(storage_key, view);
+  Record record = chosen(partition, std::move(copies), conflict, now_ms);
+  if (conflict == Conflict::kLastWriterWins) keep_winner(record);
+  // The owners will hold the merged record once they have converged.
+  if (selection() != nullptr && is_plain && !stored)
+    stored = view.hasher().hash(view.place(parts->bucket, parts->key).digest, record);
+  if (question_.cut && !record.versions.empty()) question_.cut->settle(record.versions.front());
+  if (selection() != nullptr)
+    return add_exported(*parts, fingerprinted_key(*parts, std::move(record), stored, now_ms));
+  if (question_.exported)
+    return add_exported(*parts, exported_key(*parts, std::move(record), question_.values, now_ms));
+  return add(*parts, std::move(record), now_ms);
 }
 
 void ScanRequest::list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
@@ -554,23 +626,27 @@ void ScanRequest::list_cursor(std::string_view storage_key, std::vector<Copy> co
   ++page_keys_;
 }
 
-// Without values, a hash or set is listed even if the join of its siblings is empty.
-Status ScanRequest::add(std::string_view storage_key, Record record, uint64_t now_ms) {
-  const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
-  if (!parts || !record.has_live_value(now_ms)) return {};
-  if (question_.exported) {
-    const auto exported = exported_key(*parts, std::move(record), question_.values, now_ms);
-    if (!exported.ok() || !*exported) return exported.status();
+Status ScanRequest::add_exported(const StorageKeyParts& parts,
+                                 const Result<std::optional<ExportedKey>>& exported) {
+  if (!exported.ok() || !*exported) return exported.status();
+  if (selection() != nullptr) {
+    encode_selected_key(plain_bucket(parts.bucket), **exported, exported_);
+  } else {
     encode_exported_key(**exported, exported_);
-    page_bytes_ = exported_.size();
-    ++page_keys_;
-    return {};
   }
-  ScanEntry entry{std::string(parts->key), {}, first_expiry_of(record, now_ms)};
+  page_bytes_ = exported_.size();
+  ++page_keys_;
+  return {};
+}
+
+// Without values, a hash or set is listed even if the join of its siblings is empty.
+Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t now_ms) {
+  if (!record.has_live_value(now_ms)) return {};
+  ScanEntry entry{std::string(parts.key), {}, first_expiry_of(record, now_ms)};
   entry.type = type_of(latest_live(record, now_ms)->kind);
   if (question_.values && question_.group) {
     const KeyTag tag =
-        planted(Plant::kContextOfGroup) ? KeyTag{parts->token} : key_tag_of(parts->bucket, parts->key);
+        planted(Plant::kContextOfGroup) ? KeyTag{parts.token} : key_tag_of(parts.bucket, parts.key);
     entry.context = Context(encode_client_context(record, Mark(), tag));
   }
   if (question_.values && has_live_typed_version(record, now_ms)) {
@@ -590,10 +666,13 @@ Status ScanRequest::add(std::string_view storage_key, Record record, uint64_t no
 }
 
 ClientReply::Body ScanRequest::take_page() {
-  std::string after = at_end_ ? std::string() : base64(without_foreign_key(position_, question_.bucket));
+  std::string after;
+  if (!at_end_)
+    after = base64(reads_all_buckets() ? position_ : without_foreign_key(position_, question_.bucket));
   if (!question_.exported) return ScanPage{std::move(entries_), std::move(after)};
   EncodedExport page;
   encode_export_start(after, degraded_, page.bytes);
+  if (selection() != nullptr) encode_changed_tokens(changed_, page.bytes);
   page.bytes += exported_;
   if (question_.cut) page.cut = question_.cut->id();
   page.partitions_with_intents.assign(with_intents_.begin(), with_intents_.end());

@@ -14,6 +14,9 @@
 // The scan of one group has only that group's partition, and goes through it in either direction. If the
 // owners agree and the range has few tombstones, a page takes one round.
 //
+// An export with a ScanSelection may read all buckets, or only some tokens. A comparison takes one round a
+// page, and returns the tokens that any of the owners has found changed.
+//
 // Decides and sends nothing.
 #pragma once
 
@@ -32,6 +35,7 @@
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_scope.h"
 #include "replication/protocol/ring_view.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv {
 
@@ -64,6 +68,8 @@ class ScanRequest {
     RequestScope scope = {};
     bool lists_cursors = false;            // as in ClientScan
     std::shared_ptr<ScannedCut> cut = {};  // It is shared, because the keeper may drop it during the scan.
+    std::optional<BucketDescription> quorums =
+        {};  // In a scan of all buckets, it has their strictest r and w.
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -75,7 +81,7 @@ class ScanRequest {
   const Status& blocked() const { return blocked_; }
 
   // True when the round must begin anew, without the owner: it has failed.
-  bool on_reply(ReplicaScanReply reply);
+  bool on_reply(ReplicaScanReply reply, const RingView& view);
   // True when owners have been silent for too long and others can be asked: the round must begin anew.
   bool give_up_silent(const RingView& view, Time now);
   // How long the owners of this round may be silent.
@@ -88,6 +94,9 @@ class ScanRequest {
   // A key with an intent needs a get, whose answer replaces its copies. Once the round is complete, this
   // returns the next such keys. The answers name them by their positions.
   std::vector<std::string> begin_gets();
+  std::string bucket_of_get(size_t position) const {
+    return std::string(bucket_in(awaited_gets_.at(position)));
+  }
   void on_get(size_t position, Record chosen);
   // In a cut, begin_gets() returns the keys of the intents' slots instead.
   void on_slot(size_t position, const ScanPage& slot);
@@ -106,6 +115,11 @@ class ScanRequest {
 
  private:
   bool salvages() const { return question_.exported && question_.exported->salvage; }
+  const ScanSelection* selection() const {
+    return question_.exported ? question_.exported->selection.get() : nullptr;
+  }
+  bool reads_all_buckets() const { return question_.quorums.has_value(); }
+  Conflict conflict_at(std::string_view storage_key, const RingView& view) const;
   struct Part {
     NodeId node;
     ReplicaScan asked;
@@ -122,6 +136,7 @@ class ScanRequest {
   static Partition partition_at(std::string_view storage_key, const RingView& view);
   ScanOwners choose_owners(const RingView& view, Partition partition) const;
   size_t owners_asked(Partition partition) const;
+  size_t records_needed() const;
   size_t records_wanted() const;
   bool is_in_order(const ReplicaScanReply& reply) const;
   bool is_past_range(std::string_view position) const;
@@ -145,7 +160,7 @@ class ScanRequest {
   using Copies = std::map<std::string_view, std::vector<Copy>, InScanOrder>;  // by storage key
   Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
   bool has_pinned_intent(const std::vector<Copy>& copies) const;
-  Record chosen(Partition partition, std::vector<Copy> copies, uint64_t now_ms) const;
+  Record chosen(Partition partition, std::vector<Copy> copies, Conflict conflict, uint64_t now_ms) const;
   bool are_equal(Partition partition, const std::vector<Copy>& copies) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   // The partitions in which the owners hold different copies, in order.
@@ -156,9 +171,13 @@ class ScanRequest {
   bool must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const;
   Record resolved(Partition partition, std::vector<Copy> copies) const;
   Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
+  void take_changes(const std::string& horizon);
+  Status take_key(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
+                  uint64_t now_ms);
   void list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
                    uint64_t now_ms);
-  Status add(std::string_view storage_key, Record record, uint64_t now_ms);
+  Status add(const StorageKeyParts& parts, Record record, uint64_t now_ms);
+  Status add_exported(const StorageKeyParts& parts, const Result<std::optional<ExportedKey>>& exported);
 
   std::string position_;  // storage key up to which the page is complete
   Question question_;
@@ -179,7 +198,8 @@ class ScanRequest {
   std::map<std::string, Record> got_;           // by storage key, for the whole page
 
   std::vector<ScanEntry> entries_;
-  std::string exported_;  // the encoded keys of an export, in place of `entries_`
+  std::string exported_;        // the encoded keys of an export, in place of `entries_`
+  std::vector<Token> changed_;  // of a comparison
   std::string degraded_;
   std::set<Partition> with_intents_;  // only in a cut
   size_t page_keys_ = 0;

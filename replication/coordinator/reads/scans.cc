@@ -46,7 +46,7 @@ void Scans::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox) {
   ScanRequest& scan = at->second;
   const size_t held_before = scan.held_bytes();
   last_to_answer_ = reply.replica;
-  const bool anew = scan.on_reply(std::move(reply));
+  const bool anew = scan.on_reply(std::move(reply), view_of(scan));
   environment_.held_bytes += scan.held_bytes() - held_before;
   if (anew) return begin_round(take(request), moment, outbox);
   if (scan.round_complete()) advance(request, scan, moment, outbox);
@@ -80,7 +80,7 @@ void Scans::advance(RequestNumber request, ScanRequest& scan, Moment moment, Mes
       start(requester, slot_question(scan.question(), keys[i], environment_.view), moment, outbox);
       continue;
     }
-    get_chosen_({requester, scan.question().deadline, moment.now, moment.wall_now}, scan.question().bucket,
+    get_chosen_({requester, scan.question().deadline, moment.now, moment.wall_now}, scan.bucket_of_get(i),
                 keys[i], outbox);
   }
   if (!keys.empty()) return;

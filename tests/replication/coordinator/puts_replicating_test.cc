@@ -130,6 +130,26 @@ TEST(SloppyQuorum, PrimaryPutsAreRefusedWithoutEnoughOwnersAndHintsDoNotCount) {
   EXPECT_EQ(acks_of(*cluster.answer(request)), "n1 n2 n4>n3");
 }
 
+TEST(SloppyQuorum, AHintIsSpareOnlyIfItCannotCount) {
+  ClusterFixture cluster(5);
+  const auto counted = [&cluster] { return cluster.node(4).hints->counted_for(NodeId{3}); };
+  const std::string key = cluster.key_of(1);
+  cluster.hold = [](const Letter& letter) { return is_put_to(letter, 3); };
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"answered before the hint"}})), "n1 n2");
+  cluster.pass(kHintDelay);
+  cluster.run();
+  EXPECT_EQ(std::pair(cluster.hints_at(4, 3), counted()), std::pair(uint64_t{1}, uint64_t{0}));
+
+  cluster.see_unreachable({3});
+  EXPECT_EQ(cluster.put(1, {.key = key, .change = PutValue{"primary"}, .primary = true}).status, Status());
+  EXPECT_EQ(counted(), 0U);
+
+  EXPECT_EQ(acks_of(cluster.put(1, {.key = key, .change = PutValue{"sloppy"}, .w = 3})), "n1 n2 n4>n3");
+  EXPECT_EQ(counted(), 1U);
+  EXPECT_EQ(cluster.put(1, {.key = key, .change = PutValue{"primary"}, .primary = true}).status, Status());
+  EXPECT_EQ(std::pair(cluster.hints_at(4, 3), counted()), std::pair(uint64_t{1}, uint64_t{1}));
+}
+
 TEST(SloppyQuorum, AnOwnerWithoutSpaceIsStoodInFor) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);

@@ -1,4 +1,4 @@
-// What the exports of a cut show, and what an increment may skip.
+// What the exports of a cut show.
 #include <gtest/gtest.h>
 
 #include "tests/simulation/backups/moment_ring.h"
@@ -60,7 +60,7 @@ TEST_F(MomentExports, PassOverAnOwnerThatHasRestarted) {
   EXPECT_EQ(text_in(cut), kAtFirst);
 
   restart('2');
-  SimulatedBackup copy(cut, {{"bank"}});
+  SimulatedBackup copy(cut, {"bank"});
   EXPECT_EQ(copy_rest(*this, '4', copy).reason(), StatusReason::kCutLost);
 }
 
@@ -128,7 +128,7 @@ TEST_F(MomentBackups, HaveABucketThatTheSurveyLacked) {
   pass(kSecond);
   EXPECT_EQ(write({add("g/a", -1), Entry::put("k", "1", {.bucket = "late"})}), Status());
 
-  SimulatedBackup copy(take_cut(), {{"bank", "late"}, before});
+  SimulatedBackup copy(take_cut(), {.before = before});
 
   EXPECT_EQ(copy_rest(*this, '4', copy), Status());
   EXPECT_EQ(text_in(copy), "g/a=9 g/b=10 k=1");
@@ -142,6 +142,7 @@ TEST_F(MomentBackups, AreDegradedByAHintThatTheSurveyLacked) {
   EXPECT_EQ(reply_to(begin_put('1', note("k"))).status, Status());
   at('3').start();
   pass(5 * kSecond);
+  restart('1');  // It no longer knows that the hint is spare.
 
   const CutReport cut = take_cut();
 
@@ -150,51 +151,32 @@ TEST_F(MomentBackups, AreDegradedByAHintThatTheSurveyLacked) {
   EXPECT_TRUE(backup::wants_another_cut(cut, 1));
 }
 
-// The transfer comes while the owners open their pins.
+// n1 keeps the hint itself, so it has not counted towards W.
+TEST_F(MomentBackups, AreNotDegradedByASpareHint) {
+  hold("write n3");
+  hold("anti-entropy");
+  EXPECT_EQ(reply_to(begin_put('1', note("k"))).status, Status());
+  pass(kSecond);
+
+  const SimulatedBackup copy = back_up(take_cut());
+
+  EXPECT_EQ(at('1').life()->hints().total().hints, 1U);
+  EXPECT_FALSE(copy.is_degraded());
+  EXPECT_EQ(copy.value_of("", "k"), "v");
+}
+
+// The transfer comes while the owners open their pins. The clients of release 0.5.0 rely on these digests.
 TEST_F(MomentBackups, RecordTheDigestsOfThePins) {
+  const std::string at_first = take_cut().survey.digests;
+  pass(backup::kCutTryPause);
   for (const char name : all()) at(name).delay_disk(Lane::kRead, kSecond);
   const Call cut = begin_cut();
   for (const char name : all()) at(name).delay_disk(Lane::kRead, Duration());
   EXPECT_EQ(write(transfer()), Status());
   EXPECT_FALSE(cut->has_value());
-  const SimulatedBackup parent = back_up(cut_of(cut));
-  EXPECT_EQ(text_in(parent), kAtFirst);
 
-  const SimulatedBackup increment = back_up(take_next_cut(), &parent);
-
-  EXPECT_EQ(text_in(increment), kTransferred);
-  EXPECT_GT(increment.skipped_partitions(), 0U);
-}
-
-// Between the two cuts only the slot changes.
-TEST_F(MomentBackups, ReadAPartitionWithIntentsAgain) {
-  hold("n4 commit");
-  hold("n4 apply");
-  begin('4', atomic(transfer()));
-  const SimulatedBackup parent = back_up(take_cut());
-  EXPECT_EQ(text_in(parent), kAtFirst);
-
-  release("n4 commit");
-
-  EXPECT_EQ(text_in(back_up(take_next_cut(), &parent)), kTransferred);
-}
-
-// The note comes and goes after the parent's digests were taken.
-TEST_F(MomentBackups, DoNotTrustTheDigestsOfALiveParent) {
-  SimulatedBackup parent(take_cut(), {{""}});
-  parent.continue_in(CutReport());
-  EXPECT_EQ(reply_to(begin_put('1', note("k", 3))).status, Status());
-  EXPECT_EQ(copy_rest(*this, '4', parent), Status());
-  EXPECT_EQ(text_in(parent), "k=v");
-  EXPECT_EQ(reply_to(begin_put('1', {.key = "k", .change = Delete()})).status, Status());
-  for (int turn = 0; turn < 3; ++turn) {
-    for (const char name : all()) begin(name, ClientRepair());
-    for (const char name : all()) begin(name, ClientPurge());
-  }
-  const CutReport cut = take_cut();
-  EXPECT_EQ(cut.survey.digests, parent.cut().survey.digests);
-
-  EXPECT_EQ(back_up(cut, &parent).value_of("", "k"), std::nullopt);
+  EXPECT_EQ(cut_of(cut).survey.digests, at_first);
+  EXPECT_NE(take_next_cut().survey.digests, at_first);
 }
 
 TEST_F(MomentBackups, HaveNoMomentIfTheyReadTwoCuts) {

@@ -176,10 +176,10 @@ TEST_F(MomentPins, LastAsLongAsTheirLease) {
 
 TEST_F(MomentPins, AreLimitedToOneASecondAndFourInAll) {
   const CutReport first = take_cut();
-  EXPECT_EQ(reply_to(begin_cut('4')).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(reply_to(begin_cut('4')).status.reason(), StatusReason::kCutBusy);
   for (int cuts = 1; cuts < 4; ++cuts) take_next_cut();
   pass(kSecond);
-  EXPECT_EQ(reply_to(begin_cut('4')).status.code(), StatusCode::kUnavailable);
+  EXPECT_EQ(reply_to(begin_cut('4')).status.reason(), StatusReason::kCutBusy);
 
   EXPECT_EQ(ask_at('4', ClientCut{ClientCut::Action::kDrop, first.keeper, first.id}).status, Status());
 

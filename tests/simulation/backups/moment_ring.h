@@ -69,13 +69,13 @@ class MomentRing : public AtomicRing {
   // ---- Backups. n4 forwards their exports.
 
   SimulatedBackup back_up(const CutReport& cut, const SimulatedBackup* parent = nullptr) {
-    SimulatedBackup copy(cut, {.buckets = {"", "bank"}, .parent = parent});
+    SimulatedBackup copy(cut, {.parent = parent});
     EXPECT_EQ(copy_rest(*this, '4', copy), Status());
     return copy;
   }
   // The backup has read g/a, and not yet g/b.
   SimulatedBackup back_up_half(const CutReport& cut) {
-    SimulatedBackup copy(cut, {.buckets = {"bank"}, .page_keys = 1});
+    SimulatedBackup copy(cut, {.bucket = "bank", .page_keys = 1});
     EXPECT_EQ(copy.take(ask_at('4', copy.next_export())), Status());
     EXPECT_EQ(copy.keys().size(), 1U);
     return copy;

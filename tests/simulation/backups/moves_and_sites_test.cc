@@ -12,7 +12,7 @@ std::string backed_up_at(ScriptedNodes& ring, char keeper) {
   ring.pass(backup::kCutTryPause);
   const Result<CutReport> cut = backup::cut_report_from(ring.ask_at(keeper, ClientCut()));
   if (!cut.ok()) return "no cut";
-  SimulatedBackup copy(*cut, {{ring.bucket()}});
+  SimulatedBackup copy(*cut, {ring.bucket()});
   EXPECT_EQ(copy_rest(ring, keeper, copy), Status());
   return copy.value_of(ring.bucket(), ScriptedNodes::kKey).value_or("-") +
          (copy.is_degraded() ? ", degraded" : "");

@@ -104,7 +104,8 @@ void CommandLine::add_backup() {
       "Remove old backups\n"
       "It keeps the newest N backups and all that they rest on. N counts separately for each cluster and "
       "each choice of buckets, and only backups whose checksums are right count. If all N are degraded, it "
-      "also keeps the newest complete backup. It needs no cluster.",
+      "also keeps the newest complete backup. If none has a moment, it also keeps the newest that has one, "
+      "unless the latest was made with --moment off. It needs no cluster.",
       "kvctl backup prune /var/backups/ringkv --keep 7");
   add_words(prune, {{"DIR", "The directory of backups"}});
   const auto keep = std::make_shared<uint32_t>(0);
@@ -130,7 +131,7 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
       "Either kind has every write and delete that W owners acknowledged before its start, or something that "
       "replaced it. A write that asked for a smaller w is in it once the copies have converged.\n"
       "Writes that a hint acknowledged may be missing until the hint arrives, so it waits up to 60 s for "
-      "hints. If a member is down, hints are left or too few owners answer, the backup is marked as "
+      "such hints. If a member is down, hints are left or too few owners answer, the backup is marked as "
       "degraded. "
       "A partition without r complete owners, or a key that can't be read, ends it with exit code 3. A node "
       "that dies or a ring that changes doesn't end it.",
@@ -144,8 +145,8 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
   create
       .add_option_function<std::string>(
           "--moment", [options](const std::string& typed) { options->moment = backup_moment_of(typed); },
-          "prefer (the default) warns if the backup can't be of one moment. If the moment is lost on the "
-          "way, it tries to add a second backup that has one. require fails with exit code 3 instead, and "
+          "prefer (the default) warns if the backup can't be of one moment. It then tries for a while "
+          "to add a second backup that has one. require fails with exit code 3 instead, and "
           "never "
           "continues an interrupted backup. off pauses no writes")
       ->type_name("MODE");

@@ -104,7 +104,8 @@ bool has_only_metadata_errors(const std::string& errors) {
 // Before 0.17, restic has one exit code for all of these causes.
 Status restic_failure(const std::string& command, const std::string& errors, const Variables& variables) {
   if (mentions(errors, {"wrong password or no key found"}))
-    return invalid_argument("the password is wrong for this repository");
+    return invalid_argument(
+        "the password is wrong for this repository, or its folder keys has lost the key file");
   // This message can quote a piece of a password.
   if (mentions(errors, {"parsing repository location failed"}))
     return invalid_argument(
@@ -158,8 +159,8 @@ pid_t start_restic(std::vector<std::string> words, const Variables& variables, c
 }
 
 // Calls `may_continue` each time that the timeout has passed.
-Result<std::string> run_restic(const Restic& restic, std::vector<std::string> words,
-                               const std::string& folder, const std::function<bool()>& may_continue) {
+Result<ResticOutput> run_restic(const Restic& restic, std::vector<std::string> words,
+                                const std::string& folder, const std::function<bool()>& may_continue) {
   const std::optional<std::string> program = program_in_path("restic");
   if (!program)
     return invalid_argument("the program restic is not on the PATH; install restic 0.14 or later");
@@ -194,7 +195,9 @@ Result<std::string> run_restic(const Restic& restic, std::vector<std::string> wo
     is_patient = may_continue();
     deadline = now() + restic.timeout;
   }
-  if (status == 0 || (command == "restore" && has_only_metadata_errors(errors.text()))) return output.text();
+  if (status == 0 || (command == "restore" && has_only_metadata_errors(errors.text())))
+    return ResticOutput{output.text(), quotable(errors.text(), variables),
+                        mentions(errors.text(), {"Ignoring \""})};
   const std::string end = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                               : "exit code " + std::to_string(WEXITSTATUS(status));
   return restic_failure(command, errors.text() + '(' + end + ')', variables);
@@ -211,7 +214,7 @@ Status Restic::probe() const {
              : status;
 }
 
-Result<std::string> Restic::run(const std::vector<std::string>& words, const std::string& folder) const {
+Result<ResticOutput> Restic::run(const std::vector<std::string>& words, const std::string& folder) const {
   // One failed probe is forgiven, because the transfer itself may fill the link.
   int failures = 0;
   return run_restic(*this, words, folder, [this, &failures] {

@@ -12,6 +12,12 @@
 
 namespace ringkv::tools {
 
+struct ResticOutput {
+  std::string text;                   // the standard output
+  std::string warnings;               // the standard error, as one line without secrets
+  bool has_ignored_snapshot = false;  // restic couldn't read one, and has gone on without it.
+};
+
 // The calls fail with these codes:
 //   INVALID_ARGUMENT   restic is missing, or the password or the location is wrong.
 //   NOT_FOUND          The storage has answered that it has no repository there.
@@ -21,8 +27,8 @@ namespace ringkv::tools {
 struct Restic {
   // Opens the repository within the timeout, and changes nothing.
   Status probe() const;
-  // Runs a command in `folder` for as long as the repository answers probes. Returns its standard output.
-  Result<std::string> run(const std::vector<std::string>& words, const std::string& folder = ".") const;
+  // Runs a command in `folder` for as long as the repository answers probes.
+  Result<ResticOutput> run(const std::vector<std::string>& words, const std::string& folder = ".") const;
 
   std::string repository;  // empty: none was given
   std::chrono::milliseconds timeout = std::chrono::minutes(1);

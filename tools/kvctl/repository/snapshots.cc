@@ -4,6 +4,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
@@ -37,18 +38,22 @@ std::string series_of(const BackupInfo& backup) {
   return "ringkv-" + hex(backup.cluster_id) + (backup.bucket ? '/' + *backup.bucket : "");
 }
 
-// restic lists the oldest first.
-Result<std::vector<ResticSnapshot>> list_snapshots(const Restic& restic) {
-  const Result<std::string> text = restic.run({"snapshots", "--no-lock", "--json", "--tag=ringkv"});
-  if (!text.ok()) return text.status();
+struct SnapshotList {
+  std::vector<ResticSnapshot> readable;  // oldest first
+  std::string of_unreadable;             // what restic says of the others; empty if there are none
+};
+
+Result<SnapshotList> list_snapshots(const Restic& restic) {
+  const Result<ResticOutput> output = restic.run({"snapshots", "--no-lock", "--json", "--tag=ringkv"});
+  if (!output.ok()) return output.status();
   std::vector<ResticSnapshot> snapshots;
   try {
-    for (const nlohmann::json& one : nlohmann::json::parse(*text))
+    for (const nlohmann::json& one : nlohmann::json::parse(output->text))
       snapshots.push_back({one.at("id"), one.at("hostname"), one.at("paths").at(0), one.at("time")});
   } catch (const nlohmann::json::exception&) {
     return unavailable("restic's list of snapshots can't be read");
   }
-  return snapshots;
+  return SnapshotList{std::move(snapshots), output->has_ignored_snapshot ? output->warnings : ""};
 }
 
 Result<std::string> choose_snapshot(const std::vector<ResticSnapshot>& snapshots, const std::string& wanted) {
@@ -109,24 +114,26 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
   const auto lock = FileDescriptor::open(directory_ + "/LOCK", O_RDONLY);
   if (::flock(lock.number(), LOCK_SH | LOCK_NB) != 0)
     return unavailable(directory_ + " is in use by another backup command");
-  const Result<VerifyReport> verified = verify_backup(directory_, {backup.id, on_progress});
+  const Result<VerifyReport> verified =
+      verify_backup(directory_, {.id = backup.id, .on_progress = on_progress, .checksums_only = true});
   if (!verified.ok()) return verified.status();
   if (!verified->damage.empty()) return verified->status();
 
   on_progress({.phase = "uploading"});
   // `unlock` removes only stale locks, such as that of a killed upload.
-  if (Status status = restic_.run({has_repository_ ? "unlock" : "init"}).status(); !status.ok())
+  if (Status status = has_repository_ ? restic_.run({"unlock"}).status() : create_repository(); !status.ok())
     return status;
   Result<std::string> snapshot = add_snapshot(backup);
-  if (!snapshot.ok()) return snapshot;
+  // A damaged index fails `restic backup` itself, and the check then shows the cause.
+  if (!snapshot.ok() && !snapshot.status().message().starts_with("restic backup has failed")) return snapshot;
   on_progress({.phase = "checking the repository"});
   Status checked = check_repository();
   // Another job's pruning, or a failed download, also looks like damage.
   if (checked.code() == StatusCode::kCorruption) checked = check_repository();
   if (checked.ok()) return snapshot;
-  if (checked.code() != StatusCode::kCorruption) return checked;
+  if (checked.code() != StatusCode::kCorruption) return snapshot.ok() ? checked : snapshot.status();
   on_progress({.phase = "repairing the repository"});
-  snapshot = replace_damaged(backup, *snapshot);
+  snapshot = replace_damaged(backup, snapshot);
   if (!snapshot.ok()) {
     return corruption(
         "the repository is damaged, and kvctl couldn't repair it: " + snapshot.status().message() +
@@ -139,12 +146,33 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
   return snapshot;
 }
 
+// Before 0.17, `restic init` also accepts a repository that has lost only its file `config`. It then adds a
+// second master key, with which the old snapshots can't be read. Only a local folder can be looked at
+// beforehand.
+Status Upload::create_repository() const {
+  const std::string lost = "the repository has a key but has lost its file config; ";
+  const std::string& location = restic_.repository;
+  const std::string keys = (location.starts_with("local:") ? location.substr(6) : location) + "/keys";
+  std::error_code error;
+  if (std::filesystem::is_directory(keys, error) && !std::filesystem::is_empty(keys, error))
+    return corruption(lost + "restore that file, or upload to a new repository");
+  if (Status status = restic_.run({"init"}).status(); !status.ok()) return status;
+  const Result<ResticOutput> listed = restic_.run({"list", "keys", "--no-lock"});
+  if (!listed.ok()) return listed.status();
+  if (std::ranges::count(listed->text, '\n') <= 1) return {};
+  return corruption(lost +
+                    "restic has now added a second key. Remove the newest file in the folder keys and "
+                    "restore the old config, or upload to a new repository");
+}
+
 // restic uploads nothing that its index lists, so the lost files must leave the index first.
-Result<std::string> Upload::replace_damaged(const BackupInfo& backup, const std::string& snapshot) const {
+Result<std::string> Upload::replace_damaged(const BackupInfo& backup,
+                                            const Result<std::string>& snapshot) const {
   if (Status status = restic_.run({"rebuild-index"}).status(); !status.ok()) return status;
   Result<std::string> replacement = add_snapshot(backup);
   if (!replacement.ok()) return replacement;
-  if (Status status = restic_.run({"forget", snapshot}).status(); !status.ok()) return status;
+  if (Status status = snapshot.ok() ? restic_.run({"forget", *snapshot}).status() : Status(); !status.ok())
+    return status;
   if (Status status = check_repository(); !status.ok()) return status;
   return replacement;
 }
@@ -171,12 +199,12 @@ Status Upload::check_repository() const {
 
 // With --force, restic reads every file, and doesn't depend on an earlier snapshot, which may be damaged.
 Result<std::string> Upload::add_snapshot(const BackupInfo& backup) const {
-  const Result<std::string> lines = restic_.run(
+  const Result<ResticOutput> lines = restic_.run(
       {"backup", "--force", "--json", "--tag=ringkv", "--host=" + series_of(backup), "--exclude=lost+found",
        std::string("--exclude=") + kDownloadMark + '*', std::string("--exclude=") + kCheckMark + '*', "."},
       directory_);
   if (!lines.ok()) return lines.status();
-  const std::string_view all = without_blanks(*lines);
+  const std::string_view all = without_blanks(lines->text);
   auto summary = nlohmann::json::parse(all.substr(all.rfind('\n') + 1), nullptr, false);
   if (!summary.is_object() || !summary["snapshot_id"].is_string())
     return unavailable("restic has named no new snapshot");
@@ -185,10 +213,10 @@ Result<std::string> Upload::add_snapshot(const BackupInfo& backup) const {
 
 // restic's --keep-last goes by the snapshots' times, so after a wrong clock it could remove the new one.
 Status Upload::remove_old(const BackupInfo& backup, const std::string& snapshot, uint32_t keep) const {
-  const Result<std::vector<ResticSnapshot>> snapshots = list_snapshots(restic_);
+  const Result<SnapshotList> snapshots = list_snapshots(restic_);
   if (!snapshots.ok()) return snapshots.status();
   std::vector<std::string> words;
-  for (const ResticSnapshot& one : *snapshots) {
+  for (const ResticSnapshot& one : snapshots->readable) {
     if (one.series == series_of(backup) && one.directory == directory_ && !one.id.starts_with(snapshot))
       words.push_back(one.id);
   }
@@ -204,9 +232,16 @@ Status download_snapshot(const Restic& restic, const std::string& wanted, const 
     return status.code() == StatusCode::kNotFound
                ? invalid_argument("there is no such repository; " + status.message())
                : status;
-  const Result<std::vector<ResticSnapshot>> snapshots = list_snapshots(restic);
+  const Result<SnapshotList> snapshots = list_snapshots(restic);
   if (!snapshots.ok()) return snapshots.status();
-  const Result<std::string> id = choose_snapshot(*snapshots, wanted);
+  const Result<std::string> id = choose_snapshot(snapshots->readable, wanted);
+  if (!snapshots->of_unreadable.empty() && (wanted.empty() || !id.ok())) {
+    const std::string advice =
+        id.ok() ? "give --snapshot " + id->substr(0, kSnapshotIdDigits) + " to take the newest readable one"
+                : id.status().message();
+    return corruption("restic can't read a snapshot, which may be the one that you want (" +
+                      snapshots->of_unreadable + "); " + advice);
+  }
   if (!id.ok()) return id.status();
   if (Status status = claim_for_download(directory, id->substr(0, kSnapshotIdDigits)); !status.ok())
     return status;

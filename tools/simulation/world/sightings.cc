@@ -54,6 +54,7 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kMomentBackedUp,
     sighting::kMomentDegraded,
     sighting::kMomentSkipped,
+    sighting::kIncrementCompared,
     sighting::kMomentWithIntent,
     sighting::kMomentInChange,
     sighting::kMomentOfOlderRing,

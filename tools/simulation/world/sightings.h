@@ -80,7 +80,9 @@ inline constexpr std::string_view kAtomicExcused = "atomic: an answer was excuse
 inline constexpr std::string_view kScratchDropped = "atomic: a bucket was dropped";
 inline constexpr std::string_view kMomentBackedUp = "backups: a moment was backed up under load";
 inline constexpr std::string_view kMomentDegraded = "backups: a backup was degraded";
-inline constexpr std::string_view kMomentSkipped = "backups: an increment skipped partitions";
+inline constexpr std::string_view kMomentSkipped = "backups: an increment skipped keys";
+inline constexpr std::string_view kIncrementCompared =
+    "backups: an increment was compared with a full backup";
 inline constexpr std::string_view kMomentWithIntent = "backups: a cut held an intent";
 inline constexpr std::string_view kMomentInChange = "backups: a cut was taken while partitions moved";
 inline constexpr std::string_view kMomentOfOlderRing = "backups: the ring changed during a backup";

@@ -114,11 +114,11 @@ void BackupRun::take_cut() {
 }
 
 void BackupRun::begin_copy(const CutReport& cut) {
-  SimulatedBackup::Settings settings{
-      {std::string(kShopBucket), std::string(kOutboxBucket), std::string(kNoteBucket)}};
-  if (!finished_.empty() && random_.one_in(2)) settings.parent = &finished_.back().backup;
+  SimulatedBackup::Settings settings;
+  if (!finished_.empty() && !random_.one_in(4)) settings.parent = &finished_.back().backup;
   if (random_.one_in(3)) settings.page_keys = 4 + static_cast<uint32_t>(random_.below(30));
-  copy_.emplace(cut, std::move(settings));
+  copy_.emplace(cut, settings);
+  is_control_ = false;
   renewed_at_ = cluster_.world.events.now();
   cluster_.world.events.after(random_.one_in(5) ? up_to(kCopyDelayMax) : Duration(),
                               [this] { read_page(0); });
@@ -142,13 +142,27 @@ void BackupRun::read_page(int failures) {
 }
 
 void BackupRun::finish() {
+  if (is_control_) {
+    if (const auto wrong = finished_.back().backup.difference_from(*copy_))
+      broken(cat("backup ", finished_.size() - 1, ": ", *wrong));
+    if (!copy_->cut().survey.digested_partitions.empty())
+      cluster_.world.sightings.saw(sighting::kIncrementCompared);
+    return rest();
+  }
+  judge(*copy_);
+  if (!copy_->is_incremental()) return rest();
+  copy_.emplace(finished_.back().backup.cut(), SimulatedBackup::Settings());
+  is_control_ = true;
+  read_page(0);
+}
+
+void BackupRun::judge(const SimulatedBackup& made) {
   const std::string name = cat("backup ", finished_.size());
-  Finished& finished = finished_.emplace_back(Finished{*copy_, {}});
-  const SimulatedBackup& made = finished.backup;
+  Finished& finished = finished_.emplace_back(Finished{made, {}});
   const CutReport& cut = made.cut();
   remark("finished",
-         cat(name, " of epoch ", cut.survey.epoch, " at ", cut.survey.now_ms, " ms, ",
-             made.skipped_partitions(), " partitions skipped", made.is_degraded() ? ", degraded" : ""));
+         cat(name, " of epoch ", cut.survey.epoch, " at ", cut.survey.now_ms, " ms, ", made.keys_read(),
+             " of ", made.keys().size(), " keys read", made.is_degraded() ? ", degraded" : ""));
   if (!made.sources().is_one_moment()) broken(cat(name, " has a page that is not from its cut"));
   if (const auto moment = moments_.find({cut.keeper, cut.id}); moment != moments_.end()) {
     finished.moment = moment->second;
@@ -157,12 +171,11 @@ void BackupRun::finish() {
   Sightings& sightings = cluster_.world.sightings;
   if (finished.moment && !is_demanded_) sightings.saw(sighting::kMomentBackedUp);
   if (made.is_degraded()) sightings.saw(sighting::kMomentDegraded);
-  if (made.skipped_partitions() > 0) sightings.saw(sighting::kMomentSkipped);
-  if (!made.sources().partitions_with_intents.empty()) sightings.saw(sighting::kMomentWithIntent);
+  if (made.keys_read() < made.keys().size()) sightings.saw(sighting::kMomentSkipped);
+  if (made.has_met_intent()) sightings.saw(sighting::kMomentWithIntent);
   if (cut.survey.ring_is_changing) sightings.saw(sighting::kMomentInChange);
   if (cut.survey.epoch < cluster_.rings.newest()->epoch()) sightings.saw(sighting::kMomentOfOlderRing);
   if (!made.is_degraded()) is_demanded_ = false;
-  rest();
 }
 
 // ---- After the faults

@@ -1,5 +1,6 @@
-// The part of a run that `--backups` adds. It makes one backup after another of the shops and the notes, and
-// judges each by I17. It uses the clients of the RegisterLoad.
+// The part of a run that `--backups` adds. It makes one backup after another of all buckets, and
+// judges each by I17. An increment is also compared with a full backup of the same cut. It uses the clients
+// of the RegisterLoad.
 #pragma once
 
 #include <cstdint>
@@ -54,6 +55,7 @@ class BackupRun {
   void begin_copy(const CutReport& cut);
   void read_page(int failures);
   void finish();
+  void judge(const SimulatedBackup& made);
   void remark(std::string_view what, const std::string& text) const;
   void broken(const std::string& what);
 
@@ -64,6 +66,7 @@ class BackupRun {
   std::optional<Time> due_since_;  // The next cut waits for an intent.
   bool is_demanded_ = false;
   std::optional<SimulatedBackup> copy_;
+  bool is_control_ = false;  // `copy_` is the full backup for the increment that has just finished.
   Time renewed_at_;
   Status last_failure_;
   std::deque<Finished> finished_;

@@ -2,93 +2,82 @@
 
 #include <algorithm>
 
-#include "base/requests/whole_key_codec.h"
 #include "base/ring/token.h"
+#include "base/text.h"
+#include "client/backup/backup_requests.h"
 
 namespace ringkv::simulation {
 
-SimulatedBackup::SimulatedBackup(CutReport cut, Settings settings)
-    : cut_(std::move(cut)), parent_(settings.parent), sources_{{cut_.id}} {
-  settings.before.digests.resize(cut_.survey.partitions);
-  survey_ = backup::survey_of_cut(cut_.survey, settings.before, std::nullopt);
-  if (parent_ != nullptr) skip_unchanged(*parent_);
-  for (const SurveyedBucket& bucket : survey_.buckets) {
-    if (settings.buckets.contains(bucket.settings.name))
-      plan_exports(bucket.settings.name, settings.page_keys);
+SimulatedBackup::SimulatedBackup(CutReport cut, const Settings& settings)
+    : cut_(std::move(cut)),
+      options_{
+          .bucket = settings.bucket.value_or(""), .limit = settings.page_keys, .cut = {cut_.id, cut_.keeper}},
+      all_buckets_(!settings.bucket),
+      is_incremental_(settings.parent != nullptr),
+      survey_(backup::survey_of_cut(cut_.survey, settings.before, settings.bucket)),
+      sources_{{cut_.id}} {
+  if (is_incremental_) {
+    plan_export(ScanSelection::Mode::kComparison, inherit(*settings.parent));
+  } else {
+    plan_export(ScanSelection::Mode::kRange, {});
   }
 }
 
-// An expiry changes no digest, and neither does a clock that goes back.
-void SimulatedBackup::skip_unchanged(const SimulatedBackup& parent) {
-  const Survey& now = cut_.survey;
-  if (!sources_.trusts_digests(parent.sources_.is_one_moment()) || parent.cut_.survey.now_ms > now.now_ms)
-    return;
-  for (Partition partition = 0; partition < now.partitions; ++partition) {
-    const std::string& digest = survey_.digests[partition];
-    if (!digest.empty() && digest == parent.survey_.digests[partition]) skipped_.insert(partition);
+// Takes over the parent's lines that have not expired, and returns the fingerprints of all its lines.
+std::vector<Fingerprint> SimulatedBackup::inherit(const SimulatedBackup& parent) {
+  const backup::IncrementRules rules(parent.survey_.buckets, survey_.buckets, cut_.survey.now_ms);
+  std::multimap<Token, const Keys::value_type*> by_token;
+  for (const Keys::value_type& line : parent.keys_) by_token.emplace(line.second.token, &line);
+  std::vector<Fingerprint> known;
+  for (const auto& [token, line] : by_token) {
+    rules.add_line(token, line->first.first, line->second.hash, known);
+    if (!rules.has_expired(line->second.whole)) keys_.insert(*line);
   }
-  for (const auto& [name, key] : parent.keys_) {
-    const uint64_t expiry_ms = key.whole.siblings.front().expires_at_ms;
-    if (expiry_ms != 0 && expiry_ms <= now.now_ms) skipped_.erase(partition_of(key.token, now.partitions));
-  }
-  for (const auto& [name, key] : parent.keys_) {
-    if (skipped_.contains(partition_of(key.token, now.partitions))) keys_.emplace(name, key);
-  }
+  return known;
 }
 
-// Each run of partitions that aren't skipped gets one export.
-void SimulatedBackup::plan_exports(const std::string& bucket, uint32_t page_keys) {
-  const uint32_t all = cut_.survey.partitions;
-  for (Partition partition = 0; partition < all; ++partition) {
-    if (skipped_.contains(partition)) continue;
-    if (partition == 0 || skipped_.contains(partition - 1)) {
-      const ExportRange range{.first_token = first_token_of(partition, all),
-                              .all_acknowledged = true,
-                              .allow_ordered = true,
-                              .cut = cut_.id,
-                              .keeper = cut_.keeper};
-      exports_.push_back(
-          {.bucket = bucket, .limit = page_keys, .values = parent_ == nullptr, .exported = range});
-    }
-    exports_.back().exported->last_token =
-        partition + 1 == all ? UINT64_MAX : first_token_of(partition + 1, all) - 1;
+void SimulatedBackup::plan_export(ScanSelection::Mode mode, std::vector<Fingerprint> listed) {
+  ExportOptions options = options_;
+  if (mode == ScanSelection::Mode::kTokens) {
+    options.first_token = listed.front().token;
+    options.last_token = listed.back().token;
   }
+  exports_.push_back(
+      backup::selected_export(options, std::make_shared<const ScanSelection>(ScanSelection{
+                                           mode, all_buckets_, survey_.epoch, std::move(listed)})));
 }
 
 void SimulatedBackup::continue_in(const CutReport& other) {
+  options_.cut = {other.id, other.keeper};
   for (ClientScan& scan : exports_) {
     scan.exported->cut = other.id;
     scan.exported->keeper = other.keeper;
   }
 }
 
-const ExportedKey* SimulatedBackup::same_in_parent(const std::string& bucket, const ExportedKey& key) const {
-  if (parent_ == nullptr) return nullptr;
-  const auto found = parent_->keys_.find({bucket, key.whole.key});
-  return found != parent_->keys_.end() && found->second.hash == key.hash ? &found->second : nullptr;
-}
-
-// An increment lists hashes until one differs from the parent's, and reads values from that page on.
 Status SimulatedBackup::take(const ClientReply& reply) {
-  if (!reply.status.ok()) return reply.status;
-  const auto& encoded = std::get<EncodedExport>(reply.body);
-  const Result<ExportPage> page = decode_export_page(encoded.bytes);
+  const Result<SelectedPage> page = backup::selected_page_from(reply);
   if (!page.ok()) return page.status();
+  const auto& encoded = std::get<EncodedExport>(reply.body);
   sources_.cuts.insert(encoded.cut);
-  sources_.partitions_with_intents.insert(encoded.partitions_with_intents.begin(),
-                                          encoded.partitions_with_intents.end());
-  sources_.clear_digests_with_intents(survey_.digests);
-  ClientScan& scan = exports_.front();
-  const auto is_new = [&](const ExportedKey& key) { return same_in_parent(scan.bucket, key) == nullptr; };
-  if (!scan.values && std::any_of(page->keys.begin(), page->keys.end(), is_new)) {
-    scan.values = true;
-    return {};
-  }
-  for (const ExportedKey& key : page->keys)
-    keys_[{scan.bucket, key.whole.key}] = is_new(key) ? key : *same_in_parent(scan.bucket, key);
+  has_met_intent_ = has_met_intent_ || !encoded.partitions_with_intents.empty();
   has_degraded_page_ = has_degraded_page_ || !page->degraded.empty();
-  scan.after = page->after;
-  if (scan.after.empty()) exports_.pop_front();
+  keys_read_ += page->keys.size();
+  for (size_t i = 0; i < page->keys.size(); ++i) {
+    const auto is_its = [&](const SurveyedBucket& bucket) {
+      return bucket.settings.name == page->buckets[i];
+    };
+    if (std::ranges::any_of(survey_.buckets, is_its))
+      keys_[{page->buckets[i], page->keys[i].whole.key}] = page->keys[i];
+  }
+  exports_.front().after = page->after;
+  if (page->after.empty()) exports_.pop_front();
+  if (page->changed.empty()) return {};
+  std::erase_if(
+      keys_, [&](const auto& line) { return std::ranges::binary_search(page->changed, line.second.token); });
+  std::vector<Fingerprint> listed;
+  for (const Token token : page->changed) listed.push_back({token});
+  plan_export(ScanSelection::Mode::kTokens, std::move(listed));
   return {};
 }
 
@@ -97,6 +86,25 @@ std::optional<std::string> SimulatedBackup::value_of(const std::string& bucket,
   const auto found = keys_.find({bucket, key});
   if (found == keys_.end()) return std::nullopt;
   return found->second.whole.siblings.front().value;
+}
+
+std::optional<std::string> SimulatedBackup::difference_from(const SimulatedBackup& full) const {
+  const Survey& survey = cut_.survey;
+  for (const SimulatedBackup* one : {this, &full}) {
+    const Keys& others = one == this ? full.keys_ : keys_;
+    for (const auto& [name, key] : one->keys_) {
+      if (!std::ranges::binary_search(survey.digested_partitions, partition_of(key.token, survey.partitions)))
+        continue;
+      const auto other = others.find(name);
+      if (other != others.end() && other->second.whole == key.whole) continue;
+      return cat("the key ", display_key(name.second), " of bucket ", display_key(name.first),
+                 other != others.end() ? " differs in"
+                 : one == this         ? " is not in"
+                                       : " is only in",
+                 " a full backup of the same cut");
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace ringkv::simulation

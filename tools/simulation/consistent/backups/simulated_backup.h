@@ -1,15 +1,15 @@
 // One backup in memory. It says which export comes next and takes the replies, so it does no I/O. The rules
-// for surveys, digests and moments are those of kvctl (client/backup/moment.h).
+// for surveys, moments and increments are those of kvctl (client/backup/moment.h and increment_rules.h).
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "client/backup/increment_rules.h"
 #include "client/backup/moment.h"
 #include "ringkv/whole_key_types.h"
 
@@ -18,14 +18,14 @@ namespace ringkv::simulation {
 class SimulatedBackup {
  public:
   struct Settings {
-    std::set<std::string> buckets;            // These are copied if the cut has them.
+    std::optional<std::string> bucket = {};   // nothing: all buckets
     backup::ClusterSurvey before = {};        // what the client knew before the cut
-    const SimulatedBackup* parent = nullptr;  // It must be finished, and stay until this one is.
+    const SimulatedBackup* parent = nullptr;  // It must be finished, and have the same choice of buckets.
     uint32_t page_keys = 0;
   };
   using Keys = std::map<std::pair<std::string, std::string>, ExportedKey>;  // by bucket and key
 
-  SimulatedBackup(CutReport cut, Settings settings);
+  SimulatedBackup(CutReport cut, const Settings& settings);
 
   bool is_finished() const { return exports_.empty(); }
   const ClientScan& next_export() const { return exports_.front(); }
@@ -36,24 +36,32 @@ class SimulatedBackup {
 
   const CutReport& cut() const { return cut_; }
   const backup::PageSources& sources() const { return sources_; }
+  bool is_incremental() const { return is_incremental_; }
+  bool has_met_intent() const { return has_met_intent_; }
   bool has_degraded_page() const { return has_degraded_page_; }
   bool is_degraded() const { return has_degraded_page_ || !survey_.degradations().empty(); }
-  size_t skipped_partitions() const { return skipped_.size(); }
+  size_t keys_read() const { return keys_read_; }
   const Keys& keys() const { return keys_; }
   std::optional<std::string> value_of(const std::string& bucket, const std::string& key) const;
 
+  // Names a key that differs in this full backup of the same cut. Two exports may read different owners, so
+  // only the partitions count whose owners have all pinned the same records.
+  std::optional<std::string> difference_from(const SimulatedBackup& full) const;
+
  private:
-  void skip_unchanged(const SimulatedBackup& parent);
-  void plan_exports(const std::string& bucket, uint32_t page_keys);
-  const ExportedKey* same_in_parent(const std::string& bucket, const ExportedKey& key) const;
+  void plan_export(ScanSelection::Mode mode, std::vector<Fingerprint> listed);
+  std::vector<Fingerprint> inherit(const SimulatedBackup& parent);
 
   CutReport cut_;
-  const SimulatedBackup* parent_;
+  ExportOptions options_;
+  bool all_buckets_;
+  bool is_incremental_;
   backup::ClusterSurvey survey_;
   backup::PageSources sources_;
-  std::set<Partition> skipped_;
   std::deque<ClientScan> exports_;
   Keys keys_;
+  size_t keys_read_ = 0;
+  bool has_met_intent_ = false;
   bool has_degraded_page_ = false;
 };
 
