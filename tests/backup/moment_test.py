@@ -192,9 +192,10 @@ class OneNode(MomentCase):
     def test_the_cluster_learns_of_attempts_and_of_moments(self) -> None:
         def noted() -> list[bool]:
             statistics = self.node.json("stats")
-            return [statistics[f"backup.last_{kind}_s"] > 0 for kind in ("attempt", "started", "moment", "missed_moment")]
+            kinds = ("attempt", "started", "moment", "missed_moment")
+            return [statistics[f"backup.last_{kind}_s"] > 0 for kind in kinds]
 
-        ctl(self.node, "backup", "create", self.node.data, code=WRONG_USE)
+        ctl(self.node, "backup", "create", self.node.data / "FORMAT", code=WRONG_USE)
         self.assertEqual(noted(), [True, False, False, False])
         create(self.node, self.backups, "--moment", "off")
         self.assertEqual(noted(), [True, True, False, False])

@@ -59,7 +59,7 @@ class EmptyLabels(unittest.TestCase):
                 node.variables = variables
                 code, said = node.refused(*flags)
                 self.assertEqual(code, WRONG_USE)
-                self.assertIn(f"--{label} (Options::{label}) is set but empty", said)
+                self.assertIn(f"--{label} is set but empty", said)
         # Kubernetes leaves a reference as it is if the variable doesn't exist.
         self.assertIn("rack '$(ZONE)': only", node.refused("--keep-labels", "--rack=$(ZONE)")[1])
         self.assertIn("weight must be above 0", node.refused("--keep-labels", "--weight=0")[1])

@@ -1,6 +1,7 @@
 """Backups have format 1 while a member runs release 0.5.0, and format 3 afterwards. A downgrade stays possible.
 
-Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/compatibility/fingerprints_upgrade_test.py
+Run by hand:
+    RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/compatibility/fingerprints_upgrade_test.py
 """
 import json
 import unittest

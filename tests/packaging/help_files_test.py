@@ -81,7 +81,7 @@ class CompletionCases:
         self.assert_completes("ringlab spr", "ead")
 
     def test_a_verb_has_its_own_flags_and_the_global_ones(self):
-        self.assert_completes("kvctl put key value --op", "-id")
+        self.assert_completes("kvctl put key value --op-", "id")
         self.assert_completes("kvctl plan leave n4 --fo", "rce")
         self.assert_completes("kvctl plan show --js", "on")
         self.assert_completes("kvctl get key --op", "")
@@ -94,7 +94,7 @@ class CompletionCases:
 
     def test_a_key_is_not_taken_for_a_verb(self):
         self.assert_completes("kvctl get loc", "")
-        self.assert_completes("kvctl put plan --op", "-id")
+        self.assert_completes("kvctl put plan --op-", "id")
 
     def test_choices(self):
         self.assert_completes("kvctl put --w q", "uorum")

@@ -5,7 +5,7 @@ import ssl
 import unittest
 
 from checks import REMOVED_SOON, SecurityCase, local, peer_refusal, stop, succeed, tls_status, wait_for_ca_keys
-from processes import DONE, FORBIDDEN, LONG, WRONG_USE, Cluster, change, members, wait_joined, wait_until
+from processes import DONE, FAILED, FORBIDDEN, LONG, WRONG_USE, Cluster, change, members, wait_joined, wait_until
 from support import Connection, Load, connection_turn, kvctl_turn, own_certificate
 
 PEM_BEGIN = "-----BEGIN CERTIFICATE-----"
@@ -52,11 +52,11 @@ class Removal(SecurityCase):
             self.assertRegex(connection.greet(), "belonged to n3, which was removed")
         self.assertRegex(peer_refusal(n1, n3.identity(), key), "not a member")
         self.assert_removed_node_stops(n3)
-        # Its directory now points kvctl at a port where a member listens.
+        # Its directory now names a port where a member listens.
         stop(n2)
         n2.client = n3.client
         n2.start()
-        self.assert_refused(local(n3, "status"), "key")
+        self.assert_refused(local(n3, "status"), "no node runs", FAILED)
         self.assertEqual(members(n1), {"n1": "normal", "n2": "normal"})
 
         for words in (("status",), ("tls", "status")):

@@ -87,6 +87,11 @@ bool says_repository_is_absent(std::string_view errors) {
                            "b2_download_file_by_name: 404", "bucket not found"});                  // B2
 }
 
+// `restic snapshots` then lists the others, and exits with 0. Its words depend on the version.
+bool says_snapshot_is_unreadable(std::string_view errors) {
+  return mentions(errors, {"could not load snapshot", "failed to load snapshot", "Ignoring \""});
+}
+
 // Whether `restic restore` has written all data, and failed only to set owners, modes, times or attributes.
 // Verifying the download couldn't decide that, because it can't notice a backup that is wholly absent.
 bool has_only_metadata_errors(const std::string& errors) {
@@ -197,7 +202,7 @@ Result<ResticOutput> run_restic(const Restic& restic, std::vector<std::string> w
   }
   if (status == 0 || (command == "restore" && has_only_metadata_errors(errors.text())))
     return ResticOutput{output.text(), quotable(errors.text(), variables),
-                        mentions(errors.text(), {"Ignoring \""})};
+                        says_snapshot_is_unreadable(errors.text())};
   const std::string end = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                               : "exit code " + std::to_string(WEXITSTATUS(status));
   return restic_failure(command, errors.text() + '(' + end + ')', variables);
