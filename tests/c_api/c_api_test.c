@@ -869,7 +869,8 @@ static void test_a_shared_store_is_backed_up_and_restored(const char* folder) {
   snprintf(backups, sizeof backups, "%s/backups", folder);
   ringkv_store_t* first = NULL;
   ringkv_store_t* second = NULL;
-  FAILS(ringkv_open(directory, NULL, &first, &error), RINGKV_INVALID_ARGUMENT, "Use ringkv_options_set_bootstrap to");
+  FAILS(ringkv_open(directory, NULL, &first, &error), RINGKV_INVALID_ARGUMENT,
+        "Use ringkv_options_set_bootstrap to");
   ringkv_options_t* options = ringkv_options_create();
   ringkv_options_set_shared(options, 1);
   OK(ringkv_open(directory, options, &first, &error));
@@ -878,7 +879,8 @@ static void test_a_shared_store_is_backed_up_and_restored(const char* folder) {
   OK(ringkv_put(first, NULL, BYTES("k"), BYTES("v"), NULL, &error));
   ringkv_report_t* report = NULL;
   OK(ringkv_create_backup(second, NULL, backups, &report, &error));
-  REQUIRE(strstr(ringkv_report_json(report), ringkv_report_id(report)) && ringkv_report_warning_count(report) == 0);
+  REQUIRE(strstr(ringkv_report_json(report), ringkv_report_id(report)) &&
+          ringkv_report_warning_count(report) == 0);
   ringkv_report_free(report);
   ringkv_store_free(first);
 

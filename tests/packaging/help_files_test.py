@@ -84,7 +84,7 @@ class CompletionCases:
         self.assert_completes("kvctl put key value --op-", "id")
         self.assert_completes("kvctl plan leave n4 --fo", "rce")
         self.assert_completes("kvctl plan show --js", "on")
-        self.assert_completes("kvctl get key --op", "")
+        self.assert_completes("kvctl get key --op-", "")
 
     def test_the_value_of_a_flag_is_not_taken_for_a_verb(self):
         self.assert_completes("kvctl --bucket plan loca", "l-get")

@@ -26,7 +26,8 @@ class Growing(TestCase):
     def run_steps(self, *steps):
         ports = free_ports(3)
         script = re.sub(r":74([123])0", lambda port: f":{ports[int(port[1]) - 1]}", "\n".join(steps))
-        environment = {**os.environ, "PYTHONPATH": str(ROOT / "python"), "PATH": f"{BIN.resolve()}:{os.environ['PATH']}"}
+        environment = {**os.environ, "PYTHONPATH": str(ROOT / "python"),
+                       "PATH": f"{BIN.resolve()}:{os.environ['PATH']}"}
         with open(self.folder / "output", "w+") as output:
             with subprocess.Popen(["bash", "-ex", "-c", script], cwd=self.folder, env=environment, stdout=output,
                                   stderr=output, start_new_session=True) as shell:

@@ -89,7 +89,7 @@ class InMemory(TestCase):
         member = self.open_peer(peer_address=ANY_PORT).peer_address
         for name, value in {"join": member, "peer_address": ANY_PORT, "advertised_peer_address": member,
                             "bootstrap_expect": 1, "plan_only": True}.items():
-            with self.subTest(name), self.assert_fails(ringkv.Code.INVALID_ARGUMENT, f"join or be joined.*`{name}`"):
+            with self.subTest(name), self.assert_fails(ringkv.Code.INVALID_ARGUMENT, f"be joined.*leave out `?{name}"):
                 self.open_memory(**{name: value})
 
     def test_it_refuses_what_needs_files(self) -> None:
