@@ -97,8 +97,9 @@ void write_flush_and_compact(const ringkv::Options& options, size_t large_values
                              std::map<std::string, std::string>& acknowledged) {
   until_it_works([&] {
     auto opened = ringkv::Db::open(options);
-    if (opened.ok()) db = *std::move(opened);
-    return opened.status();
+    if (!opened.ok()) return opened.status();
+    db = *std::move(opened);
+    return ringkv::Status();
   });
   for (size_t i = 0; i <= large_values; ++i) {
     const std::string key = std::to_string(acknowledged.size());
