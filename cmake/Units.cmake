@@ -17,7 +17,8 @@ set(RINGKV_WHOLE_FOLDERS "^(client/backup|node/doors/http|replication/coordinato
 # Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
 set(RINGKV_LARGE_UNIT_NAMES cold io core main)
 set(RINGKV_LARGE_UNIT_cold
-  "^client/(backup|api/(admin|lock|mirror))/"
+  "^client/api/(admin|lock|mirror)/"
+  "^client/backup/([a-z_]+\\.cc$|restore/|format/manifest\\.)" # The rest of format/ handles every line of a backup.
   "^client/api/json/json_(credentials|reports)\\."
   "^node/(monitoring|security|sharing)/"
   "^node/c_api/(backup_calls|bucket_calls|group_calls|lock_calls|log|security_calls|settings|site_calls)\\."
