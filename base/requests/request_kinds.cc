@@ -131,7 +131,7 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
                : forbidden(cat("a backup of all buckets needs the role read:*, which ",
                                display_key(principal.name), " doesn't have"));
   }
-  // Whoever knows the hashes of records could write some that cancel each other in a comparison.
+  // A caller who knows fingerprints could write records whose XOR is zero, and so hide changes from a backup.
   if (const auto* scan = std::get_if<ClientScan>(&request.body);
       scan != nullptr && scan->selection() != nullptr && !principal.has(Role::kRead, "*")) {
     return forbidden(cat("an export with fingerprints needs the role read:*, which ",

@@ -1,4 +1,4 @@
-// What the exports of a backup read, and how they find changes
+// A ScanSelection tells an export of a backup which keys to read or compare
 // (docs/internals/backup.md#finding-what-has-changed).
 #pragma once
 

@@ -1,4 +1,5 @@
-// What the members remember of the backups of all buckets. Each time is in ms since 1970, or 0 for never.
+// The members store and gossip these times of the backups of all buckets. Each time is in ms since 1970, or 0
+// for never.
 #pragma once
 
 #include <array>

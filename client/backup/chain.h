@@ -31,7 +31,7 @@ struct Chain {
 // Reads only manifests.
 Result<Chain> read_chain(const Directory& directory, const std::string& id);
 
-// What a verification reads beyond the files' checksums.
+// A verification always checks the files' checksums. These fields say how much more it reads.
 struct Thoroughness {
   bool reads_lines = true;  // It checks their order, their number and the content digest.
   // If it is set and the chain has other buckets too, only this one's values are parsed. The content digest

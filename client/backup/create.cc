@@ -30,7 +30,7 @@ uint64_t time_for_id(uint64_t started_at_ms) {
   return lies_in_future(started_at_ms, own_ms) ? own_ms : started_at_ms;
 }
 
-// What is settled before a backup surveys the members.
+// A backup chooses its parent and its format before it surveys the members.
 struct Groundwork {
   ParentChoice parent;
   bool has_fingerprints = false;

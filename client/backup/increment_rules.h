@@ -1,5 +1,5 @@
-// What an incremental backup concludes from the lines of its chain. The rules do no I/O, so the simulator
-// uses them too.
+// These rules decide which lines of its chain an incremental backup can keep. The rules do no I/O, so the
+// simulator uses them too.
 #pragma once
 
 #include <cstdint>
