@@ -54,6 +54,7 @@ nav:
       - docs/sites.md
       - docs/security.md
       - docs/operations.md
+      - docs/tasks.md
       - docs/console.md
       - docs/monitoring.md
       - docs/backup.md

@@ -86,6 +86,24 @@ RINGKV_PLANT(kTrustAbsence, "trust-absence", "a leaf that doesn't match its reco
              "simulation:VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet")
 RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without regard to the pace",
              "simulation:CatchUp.HintsArriveNoFasterThanThePace")
+RINGKV_PLANT(kPullBesideHints, "pull-beside-hints", "anti-entropy doesn't wait for a returned member's hints",
+             "simulation:CatchUp.SendsEachMissedWriteOnce")
+RINGKV_PLANT(kWaitForStuckHints, "wait-for-stuck-hints", "anti-entropy waits for hints that make no progress",
+             "simulation:CatchUp.DoesNotWaitForHintsThatAreStuck")
+RINGKV_PLANT(kWaitForLaterHints, "wait-for-later-hints", "anti-entropy waits for hints that were made after the return",
+             "replication:HintsFirstTest.LaterHintsDoNotCount")
+RINGKV_PLANT(kReadCatchingUpOwner, "read-catching-up-owner", "a get asks an owner that awaits hints as soon as any other",
+             "simulation:CatchUp.GetsAskTheOtherOwnersWhileHintsArrive")
+RINGKV_PLANT(kSliceAckedEarly, "slice-acked-early", "a slice is acknowledged before its last record is merged",
+             "replication:SlicePuts.AreAcknowledgedAfterTheirLastCommit")
+RINGKV_PLANT(kSliceIgnoresFloor, "slice-ignores-floor", "the records of a slice are merged without their source's floor",
+             "replication:SlicePuts.DropWhatTheSourcesFloorCovers")
+RINGKV_PLANT(kSliceKeepsVotes, "slice-keeps-votes", "a proposal in a slice counts as this node's vote",
+             "replication:SlicePuts.CarryNoVotes")
+RINGKV_PLANT(kUnpacedTasks, "unpaced-tasks", "tasks run at full speed beside clients",
+             "simulation:BackgroundTasks.KeepToThePaceBesideClients")
+RINGKV_PLANT(kPauseHoldsAll, "pause-holds-all", "a pause also holds the tasks that can't wait",
+             "replication:TasksTest.APauseEndsByItselfAndSparesWhatIsNeeded")
 RINGKV_PLANT(kNarrowFarPulls, "narrow-far-pulls", "a pull treats a far source like a near one",
              "simulation:FarNode.IsRefilledWithinTenSeconds")
 RINGKV_PLANT(kUnboundedFarWalks, "unbounded-far-walks", "a pull walks all its open partitions at once",

@@ -39,15 +39,16 @@ async function fetchDetails(status, previous, signal) {
     previous && nowMs - previous.detailsMs < keptMs && outlineOf(previous.status) === outlineOf(status)
       ? previous
       : null;
-  const [lag, hints, transfers, history, plan, hot] = await Promise.all([
+  const [lag, hints, transfers, tasks, history, plan, hot] = await Promise.all([
     kept?.lag ?? getOrNull(isLarge(members) ? "lag?lagging=true" : "lag", signal),
     kept?.hints ?? getOrNull("hints", signal),
     kept?.transfers ?? getOrNull("transfers", signal),
+    kept?.tasks ?? getOrNull("tasks", signal),
     kept?.history ?? getOrNull("history", signal),
     status.stage === "none" ? null : (kept?.plan ?? getOrNull("plan", signal)),
     kept ? kept.hot : mayReadSomeBucket() ? getOrNull("hot", signal) : "forbidden",
   ]);
-  return { lag, hints, transfers, history, plan, hot, detailsMs: kept?.detailsMs ?? nowMs };
+  return { lag, hints, transfers, tasks, history, plan, hot, detailsMs: kept?.detailsMs ?? nowMs };
 }
 
 /**

@@ -13,6 +13,7 @@ import { Poller } from "./poller.js";
 import { RatesPanel } from "./rates.js";
 import { RingPanel } from "./ring.js";
 import { showSites } from "./sites.js";
+import { showTasks } from "./tasks.js";
 
 /** @import {Snapshot} from "./documents.js" */
 
@@ -81,6 +82,7 @@ export class ClusterPage {
     this.#explain.show(snapshot, palette);
     showConvergence(snapshot);
     showChanges(snapshot, palette);
+    showTasks(snapshot);
     showHotKeys(snapshot);
     byId("panels").hidden = false;
   }

@@ -127,6 +127,18 @@
 /** @typedef {{members: Receiver[], unreachable: string[]}} Transfers */
 
 /**
+ * @typedef {object} Task
+ * @property {string} kind
+ * @property {string?} subject
+ * @property {string} state
+ * @property {number} share_done
+ * @property {number} bytes_per_second
+ * @property {number?} seconds_left
+ */
+
+/** @typedef {{members: {name: string, paused_seconds: number, tasks: Task[]}[], unreachable: string[]}} Tasks */
+
+/**
  * @typedef {object} Plan
  * @property {{from: string, to: string, partitions: number, bytes: number}[]} moves
  * @property {number} seconds
@@ -299,6 +311,7 @@
  * @property {Lag?} lag
  * @property {Hints?} hints
  * @property {Transfers?} transfers
+ * @property {Tasks?} tasks
  * @property {Plan?} plan
  * @property {History?} history
  * @property {HotKeys | "forbidden" | null} hot

@@ -11,6 +11,7 @@
 #include "replication/topology/plan_outline.h"
 #include "replication/topology/ring_plans.h"
 #include "replication/topology/site_edits.h"
+#include "ringkv/admin_input.h"
 
 namespace ringkv {
 
@@ -218,6 +219,13 @@ void AdminService::serve(const Requester& requester, const ClientThrottle& reque
       request.bytes_per_second == 0
           ? std::string("throttle set to auto: the transfer rate adapts to the client load")
           : cat("throttle set: each member receives at most ", request.bytes_per_second, " bytes a second"));
+  replies_.answer(requester, {});
+}
+
+void AdminService::serve(const Requester& requester, const ClientPauseTasks& request, Time) {
+  member_.pause_tasks(request.pause ? kTaskPause : Duration());
+  environment_.log.info("node", request.pause ? "an operator pauses the members' tasks for an hour"
+                                              : "an operator resumes the members' tasks");
   replies_.answer(requester, {});
 }
 

@@ -571,6 +571,17 @@ class HealthJudge {
     }
   }
 
+  void say_pause_of_tasks(std::vector<std::string>& lines) const {
+    uint64_t seconds = 0;
+    for (const MemberCondition& condition : conditions_) {
+      if (condition.report && condition.report->background)
+        seconds = std::max(seconds, condition.report->background->paused_seconds);
+    }
+    if (seconds == 0) return;
+    lines.push_back(cat("scrubs, index builds and erasures are paused for ", (seconds + 59) / 60,
+                        " more min; `kvctl tasks resume` ends the pause"));
+  }
+
   void say_unused_labels(std::vector<std::string>& lines) const {
     size_t count = 0;
     for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {
@@ -637,6 +648,7 @@ class HealthJudge {
     say_fullest_group(lines);
     say_full_buckets(lines);
     say_failing_builds(lines);
+    say_pause_of_tasks(lines);
     return lines;
   }
 

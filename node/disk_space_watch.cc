@@ -1,6 +1,7 @@
 #include "node/disk_space_watch.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "base/text.h"
@@ -20,6 +21,11 @@ GarbageTrigger::Live live_data_of(const Life& life) {
   return {.keys = life.store().leaves().keys(), .bytes = life.store().leaves().bytes()};
 }
 
+GarbageTrigger::Live live_hints_of(const Life& life) {
+  const HintCount total = life.hints().total();
+  return {.keys = total.hints, .bytes = total.bytes};
+}
+
 }  // namespace
 
 void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
@@ -27,9 +33,11 @@ void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
   reclaims_seen_ = 0;
   if (!garbage_trigger_) {
     // The indexes can be larger than the records, and are no garbage.
-    const uint64_t of_indexes = life.engine().statistics()["index_table_bytes"];
-    const uint64_t stored = std::max(stored_bytes(life.engine()), of_indexes) - of_indexes;
-    garbage_trigger_.emplace(live_data_of(life), stored - std::min(stored, life.hints().total().bytes));
+    std::map<std::string, uint64_t> figures = life.engine().statistics();
+    const uint64_t of_others = figures["index_table_bytes"] + figures["hint_table_bytes"];
+    garbage_trigger_.emplace(live_data_of(life),
+                             std::max(stored_bytes(life.engine()), of_others) - of_others);
+    hint_garbage_trigger_.emplace(live_hints_of(life), figures["hint_table_bytes"]);
   }
   keep_reserve(life, space);
 }
@@ -45,6 +53,7 @@ void DiskSpaceWatch::on_tick(Life& life, Time now) {
     if (!settings_.is_serving()) return;
     keep_reserve(life, space);
     reclaim_if_due(life, space);
+    reclaim_hints_if_due(life, space);
   });
 }
 
@@ -110,6 +119,18 @@ void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
     return;
   log_.info("storage", "compacting the store to free the disk space of deleted data");
   life.reclaim_all();
+}
+
+// This runs on a full disk too, if the remaining hints and the write buffers fit.
+void DiskSpaceWatch::reclaim_hints_if_due(Life& life, const Life::DiskSpace& space) {
+  const GarbageTrigger::Live live = live_hints_of(life);
+  if (!hint_garbage_trigger_->is_due(live, measured_at_) || life.is_reclaiming() || life.pins().size() > 0)
+    return;
+  if (space.free_bytes <=
+      ReclaimTrigger::room_needed(live.bytes + settings_.write_buffer_bytes, space.size_bytes))
+    return;
+  hint_garbage_trigger_->on_rewrite(live);
+  life.reclaim_hints();
 }
 
 void DiskSpaceWatch::add_to(Metrics& metrics) const {

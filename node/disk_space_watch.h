@@ -1,6 +1,6 @@
 // Watches the free space on a node's disk. The node refuses puts while the free space is below the reserve.
 // This class also starts rewrites of the store, which free the space of deleted data. It does so at once on a
-// full disk, and otherwise when enough space can be freed.
+// full disk, and otherwise when enough space can be freed. Delivered hints get a rewrite of their own.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -48,6 +48,7 @@ class DiskSpaceWatch {
   void keep_reserve(Life& life, const Life::DiskSpace& space);
   bool has_much_garbage(const Life& life);
   void reclaim_if_due(Life& life, const Life::DiskSpace& space);
+  void reclaim_hints_if_due(Life& life, const Life::DiskSpace& space);
 
   Log& log_;
   const Settings settings_;
@@ -59,6 +60,7 @@ class DiskSpaceWatch {
   bool simulates_full_ = false;
   ReclaimTrigger reclaim_trigger_;
   std::optional<GarbageTrigger> garbage_trigger_;  // from the first boot on
+  std::optional<GarbageTrigger> hint_garbage_trigger_;
   uint64_t reclaims_seen_ = 0;
 };
 

@@ -12,11 +12,8 @@ uint64_t stored_bytes(const Engine& engine) {
 
 Result<CompactReport> compact_store(Engine& engine) {
   const uint64_t before = stored_bytes(engine);
-  // Keys have at most 16 bytes of ids and tokens before a bucket's name, which is ASCII. An index entry
-  // begins with a byte below 0x80.
-  const std::string above_all_keys(32, '\xff');
   for (const Family family : {Family::kData, Family::kDigests, Family::kHints, Family::kIndexes}) {
-    if (Status status = engine.reclaim(family, "", above_all_keys); !status.ok()) return status;
+    if (Status status = engine.reclaim(family, "", above_all_keys()); !status.ok()) return status;
   }
   return CompactReport{.bytes_before = before, .bytes_after = stored_bytes(engine)};
 }

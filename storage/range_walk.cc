@@ -56,13 +56,23 @@ class RangeWalk {
       Leaf* sum = from_ <= lower ? sum_of(leaf) : nullptr;
       if (slice_.equal && sum == nullptr) continue;
       go_to(std::max(lower, from_));
+      const size_t bytes_before = bytes_;
+      finishes_leaf_ = sum != nullptr;
       if (Status status = walk_leaf(upper_of(leaf), sum); !status.ok()) return status;
-      if (full_) return {};
+      if (full_ || ends_behind_leaf(bytes_ - bytes_before)) return {};
       if (!cursor_->valid() && !step_.sum_leaves) break;  // the other leaves are empty
     }
     slice_.at_end = true;
     return {};
   }
+
+  // A step that ends inside a leaf reads the rest for its sum, and the next step reads that rest again. The
+  // next leaf is probably as large as this one.
+  bool ends_behind_leaf(size_t leaf_bytes) const {
+    return step_.sum_leaves && cursor_->valid() &&
+           (slice_.entries.size() >= usual_entries() || bytes_ + leaf_bytes > step_.bytes_max);
+  }
+  size_t usual_entries() const { return step_.records ? kRecordsMax : kHeadsMax; }
 
   Status walk_leaf(const std::string& upper, Leaf* sum) {
     for (; is_below(upper); cursor_->next()) {
@@ -215,8 +225,9 @@ class RangeWalk {
     slice_.last = storage_key;
     slice_.entries.push_back({std::string(storage_key), std::move(head),
                               step_.records ? std::make_shared<const std::string>(bytes) : nullptr});
-    const size_t entries_max = std::min(step_.entries_max, step_.records ? kRecordsMax : kHeadsMax);
-    full_ = bytes_ >= step_.bytes_max || slice_.entries.size() >= entries_max;
+    const size_t entries = slice_.entries.size();
+    full_ = bytes_ >= step_.bytes_max || entries >= step_.entries_max ||
+            (entries >= usual_entries() && !finishes_leaf_);
   }
   size_t size_of(std::string_view storage_key, const RecordHead& head, std::string_view bytes) const {
     return storage_key.size() + head.dots.size() * sizeof(Dot) + sizeof(RangeEntry) +
@@ -231,6 +242,7 @@ class RangeWalk {
   size_t bytes_ = 0;       // of the answer
   size_t bytes_read_ = 0;  // of whole leaves
   bool full_ = false;
+  bool finishes_leaf_ = false;  // Only `bytes_max` ends the step inside this leaf.
 };
 
 }  // namespace

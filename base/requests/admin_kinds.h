@@ -65,6 +65,7 @@ struct ClientHotKeys;
 struct ClientSlowRequests;
 struct ClientRenameSite;
 struct ClientCut;
+struct ClientPauseTasks;
 struct CutReport;
 struct RoutingTable;
 struct PlanOutline;
@@ -78,7 +79,7 @@ struct AdminRequest
             ClientRepair, ClientPurge, ClientScrub, ClientPartitionSizes, ClientPlanShow, ClientPlan,
             ClientCommitPlan, ClientCancelPlan, ClientTransfers, ClientThrottle, ClientForceRing,
             ClientDropBucket, ClientCompact, ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys,
-            ClientRenameSite, ClientSlowRequests, ClientCut> {
+            ClientRenameSite, ClientSlowRequests, ClientCut, ClientPauseTasks> {
   using Boxed::Boxed;
 };
 

@@ -90,6 +90,13 @@ struct ClientCompact {
 };
 struct ClientScrub {
   std::string node;
+  // With an id, the node reports its progress after a second, and goes on only if the client asks again.
+  uint64_t id = 0;
+  bool continues = false;  // NOT_FOUND if the node doesn't know the id
+};
+// For all members.
+struct ClientPauseTasks {
+  bool pause = true;  // Otherwise it ends a pause.
 };
 struct ClientPartitionSizes {
   std::string node;

@@ -79,6 +79,8 @@ struct ClientGet {
   // Only within a node. The get reads at least a majority, and its reply is a WatchResult.
   bool is_for_watch = false;
   AskedScope scope = {};
+  // Only within a node. The get reads this node's copy, which has the caller's own writes whatever their w.
+  bool reads_own_copy = false;
 };
 
 // The part of ExportOptions that a scan doesn't have.

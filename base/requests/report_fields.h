@@ -276,6 +276,28 @@ struct Fields<IndexProgress> {
 };
 
 template <>
+struct Fields<TaskInfo> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TaskInfo::kind, {1, "kind"});
+    field(&TaskInfo::subject, {2, "subject", Form::kNullIfEmpty});
+    field(&TaskInfo::state, {3, "state"});
+    field(&TaskInfo::share_done, {4, "share_done"});
+    field(&TaskInfo::bytes_per_second, {5, "bytes_per_second"});
+    field(&TaskInfo::seconds_left, {6, "seconds_left"});
+  }
+};
+
+template <>
+struct Fields<TaskReport> {
+  template <class Visit>
+  static void each(Visit field) {
+    field(&TaskReport::paused_seconds, {2, "paused_seconds"});
+    field(&TaskReport::tasks, {1, "tasks"});
+  }
+};
+
+template <>
 struct Fields<TransferReport> {
   template <class Visit>
   static void each(Visit field) {
@@ -299,6 +321,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::fullest_group, {18, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::has_stuck_intents, {19, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::indexes, {20, "indexes", Form::kUnlessEmpty});
+    field(&TransferReport::background, {21, "", Form::kPlain, Shown::kNever});
   }
 };
 
@@ -345,6 +368,8 @@ struct Fields<ScrubReport> {
     field(&ScrubReport::busy_leaves, {5, "busy_leaves"});
     field(&ScrubReport::index_corrections, {6, "index_corrections"});
     field(&ScrubReport::problems, {4, "problems"});
+    field(&ScrubReport::share_done, {7, "", Form::kPlain, Shown::kNever});
+    field(&ScrubReport::bytes_read, {8, "", Form::kPlain, Shown::kNever});
   }
 };
 

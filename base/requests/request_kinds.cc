@@ -91,6 +91,10 @@ RequestTraits traits_of(const ClientRequest& request) {
     traits.name = survey->begins_backup ? "backup-begun" : "backup-finished";
     traits.effect = Effect::kRepeatable;
   }
+  if (const auto* scrub = get_body_if<ClientScrub>(&request.body); scrub != nullptr && scrub->continues)
+    traits.effect = Effect::kRead;  // Its beginning is in the audit log.
+  if (const auto* tasks = get_body_if<ClientPauseTasks>(&request.body); tasks != nullptr && !tasks->pause)
+    traits.name = "tasks-resume";
   if (const auto* force = get_body_if<ClientForceRing>(&request.body); force != nullptr && !force->apply)
     traits.effect = Effect::kRead;
   if (const auto* stats = get_body_if<ClientStatistics>(&request.body);

@@ -85,6 +85,7 @@ RINGKV_REQUEST_KIND(ClientCommitPlan,     "plan-commit",     kChange,     kAdmin
 RINGKV_REQUEST_KIND(ClientCancelPlan,     "plan-cancel",     kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientRenameSite,     "site-rename",     kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientThrottle,       "throttle",        kRepeatable, kAdmin,       kNever,       kAdmin);
+RINGKV_REQUEST_KIND(ClientPauseTasks,     "tasks-pause",     kRepeatable, kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientForceRing,      "ring-force",      kChange,     kAdmin,       kNever,       kAdmin);
 RINGKV_REQUEST_KIND(ClientFault,          "fault",           kChange,     kAdmin,       kToNamedNode, kAdmin);
 RINGKV_REQUEST_KIND(ClientSecurity,       "security",        kChange,     kAdmin,       kToNamedNode, kAdmin);

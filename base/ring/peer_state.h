@@ -83,7 +83,7 @@ struct PeerState {
   uint32_t takeover_partitions = 0;
   uint32_t takeover_ready = 0;
   // Bytes a second (replication/convergence/transfer_pace.h): what it bears that anybody takes in, 0: nothing
-  // is known; what it has taken in in the last second.
+  // is known; what it has taken in in the last second, with the cost of its tasks.
   uint64_t bears = 0;
   uint64_t taken_in = 0;
   // The latest limit that an operator has set of which it knows, for all members; 0: none.
@@ -106,6 +106,9 @@ struct PeerState {
   Fitness fitness = Fitness::kFit;
   std::vector<Boot> released_boots = {};  // These are stopping, and this node awaits no answer from them.
   Address resp_address = {};              // The advertised Redis port. It is empty unless the node is ready.
+  // The latest pause of tasks that it has heard of. `kvctl tasks resume` sets one that ends at 0.
+  WallMicros tasks_paused_until = 0;
+  WallMicros tasks_pause_set_at = 0;
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,6 +19,13 @@
 
 #pragma GCC visibility push(default)
 namespace ringkv {
+
+struct ScrubOptions {
+  // Without a timeout, the scrub goes on until it has made no progress for 10 minutes.
+  std::optional<std::chrono::milliseconds> timeout = {};
+  // It is called about once a second, on the caller's thread. The scrub ends if it returns false.
+  std::function<bool(const ScrubReport&)> on_progress = {};
+};
 
 class Admin {
  public:
@@ -81,6 +89,14 @@ class Admin {
   // The node reads all that it holds. At the first partition whose records don't fit their digests it
   // answers, reopens its store, checks the rest, and fetches what is lost from the other owners.
   Result<ScrubReport> scrub(std::string_view node = "");
+  // This scrub isn't limited by the Admin's timeout, and it ends within seconds if the caller's process does.
+  // UNAVAILABLE: it has timed out, or `on_progress` has ended it.
+  Result<ScrubReport> scrub(std::string_view node, const ScrubOptions& options);
+  // Lists one member's background work (docs/tasks.md). UNAVAILABLE: it runs a release before 0.6.0.
+  Result<TaskReport> tasks(std::string_view node = "");
+  // Holds the tasks that can wait for an hour, on all members. It reaches them like throttle().
+  Status pause_tasks();
+  Status resume_tasks();
   // Those of which it holds anything.
   Result<std::vector<PartitionSize>> partition_sizes(std::string_view node = "");
 

@@ -13,8 +13,12 @@
 #pragma GCC visibility push(default)
 namespace ringkv {
 
-// How long one member may take for a repair, a scrub, a purge or a compaction.
+// How long one member may take for a repair, a purge or a compaction. A scrub, the build of an index and an
+// erasure may go without progress for this long.
 inline constexpr std::chrono::milliseconds kWorkTimeoutDefault{600'000};
+
+// How long Admin::pause_tasks() holds the tasks.
+inline constexpr std::chrono::hours kTaskPause{1};
 
 // Reads the words that follow `kvctl plan`, such as {"leave", "n3", "--force"}. A join of several nodes gives
 // one step for each. Whether the steps suit the cluster is for Admin::plan() to say.

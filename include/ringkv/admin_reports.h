@@ -280,6 +280,22 @@ struct IndexProgress {
   std::string failure = {};  // Says why the build keeps failing. It is empty if it doesn't.
 };
 
+// One piece of a member's background work (docs/tasks.md).
+struct TaskInfo {
+  // "scrub", "index-build", "index-count", "index-check", "erasure" or "bucket-map". The list can grow.
+  std::string kind;
+  std::string subject = {};                 // such as BUCKET/INDEX; it may be empty
+  std::string state = {};                   // "running", "paused" or "disk-full"
+  double share_done = 0;                    // 0 to 1
+  uint64_t bytes_per_second = 0;            // that it has read in the last seconds
+  std::optional<double> seconds_left = {};  // It is unknown at first, and without progress.
+};
+
+struct TaskReport {
+  std::vector<TaskInfo> tasks = {};
+  uint64_t paused_seconds = 0;  // until the pause ends; 0: there is none
+};
+
 // All that one node takes in, and how fast it may.
 struct TransferReport {
   std::string node;
@@ -299,10 +315,11 @@ struct TransferReport {
   uint32_t fullest_group_percent = 0;
   uint32_t fullest_group_partition = 0;
   std::vector<BucketSize> limited_buckets = {};
-  std::string fullest_group_bucket = {};    // empty until the node has looked it up
-  std::string fullest_group = {};           // as display_key() quotes it; empty in a cluster with TLS
-  bool has_stuck_intents = false;           // An atomic write's lock on a key can't be settled.
-  std::vector<IndexProgress> indexes = {};  // in order of bucket and name
+  std::string fullest_group_bucket = {};      // empty until the node has looked it up
+  std::string fullest_group = {};             // as display_key() quotes it; empty in a cluster with TLS
+  bool has_stuck_intents = false;             // An atomic write's lock on a key can't be settled.
+  std::vector<IndexProgress> indexes = {};    // in order of bucket and name
+  std::optional<TaskReport> background = {};  // Releases before 0.6.0 don't report it.
 };
 
 struct RepairReport {
@@ -343,6 +360,9 @@ struct ScrubReport {
   // Written to during every look: their records were checked, but not that none is missing.
   uint64_t busy_leaves = 0;
   uint64_t index_corrections = 0;  // index entries that were missing or stray, and are right now
+  // These two are set only in a report of progress (ScrubOptions).
+  std::optional<double> share_done = {};  // of the records, 0 to 1
+  uint64_t bytes_read = 0;                // It grows while the member checks records or indexes.
 };
 
 // What one node holds of a partition.

@@ -38,6 +38,16 @@ struct TransfersOfAll {
 };
 TransfersOfAll together(const Asked<TransferReport>& asked);
 
+struct TasksOfAll {
+  struct Member {
+    std::string name;
+    TaskReport report;
+  };
+  std::vector<Member> members;
+  std::vector<std::string> unknown;
+};
+TasksOfAll together(const Asked<TaskReport>& asked);
+
 // Sums. Of a repair `partial` covers unknown members too; problems and reasons begin with the member's name.
 struct RepairOfAll {
   RepairReport sum;

@@ -54,6 +54,7 @@ std::string error_json(const Status& status);
 std::string to_json(const HintsOfAll& hints);
 std::string to_json(const LagOfAll& lag);
 std::string to_json(const TransfersOfAll& transfers);
+std::string to_json(const TasksOfAll& tasks);
 std::string to_json(const HotKeysOfAll& hot);
 std::string to_json(const SlowRequestsOfAll& slow);
 std::string to_json(const RepairOfAll& repair);
@@ -82,6 +83,7 @@ std::string bucket_json(const BucketInfo& bucket);
 std::string commit_json(uint64_t epoch);
 std::string cancel_json(std::string_view stage);
 std::string throttle_json(uint64_t bytes_per_second);
+std::string pause_json(bool is_paused);
 
 std::string key_json(std::string_view key);
 // The same, with `type` unless the key holds a string.

@@ -7,6 +7,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "node/data_plane/ring_difference.h"
+#include "ringkv/admin_input.h"
 #include "storage/buckets/saved_rows.h"
 #include "storage/compaction.h"
 
@@ -34,6 +35,13 @@ bool votes_alone(const Ring& ring, NodeId self) {
   return std::none_of(members.begin(), members.end(),
                       [self](const Member& member) { return member.voter && member.node != self; });
 }
+
+// Another member sends these messages while it serves clients.
+template <class Body>
+constexpr bool kIsForClients = std::is_same_v<Body, ReplicaGet> || std::is_same_v<Body, ReplicaPut> ||
+                               std::is_same_v<Body, ReplicaScan> || std::is_same_v<Body, RegisterPrepare> ||
+                               std::is_same_v<Body, RegisterAccept> || std::is_same_v<Body, RegisterRead> ||
+                               std::is_same_v<Body, IndexRead>;
 
 template <class Core, class Body>
 concept TakesWithSender = requires(Core& core, Body body, MessageOutbox& outbox) {
@@ -91,7 +99,6 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                     .boot = store_.actor().boot,
                     .round_interval = settings.round_interval,
                     .hint_budget_bytes = settings.hint_budget_bytes,
-                    .scrub_interval = settings.scrub_interval,
                     .drop_grace = settings.drop_grace,
                     .token = settings.token,
                     .leaf_limits = settings.leaf_limits,
@@ -103,6 +110,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                         [this](TransferReport& report) {
                           report.has_stuck_intents = atomic_writes_.has_stuck_intents();
                           report.indexes = index_check_.progress();
+                          report.background = tasks_.report(environment_.clock.now());
                         }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       index_check_({coordinator_.view(), store_, coordinator_.puts_refused(), settings.scrub_interval},
@@ -225,6 +233,10 @@ void Life::run_ready() {
   running_ = false;
 }
 
+void Life::run_tasks(MessageOutbox& outbox) {
+  if (!failed_) tasks_.tick(moment(), outbox);
+}
+
 void Life::dispatch(NodeId to, GossipMessage& message) {
   if (to == self_) return callbacks_.gossip(std::move(message));
   callbacks_.send(to, peer_message(std::move(message)));
@@ -250,6 +262,7 @@ void Life::on_peer_message(NodeId from, PeerMessage&& message) {
   std::visit(
       [&](auto& body) {
         using Body = std::decay_t<decltype(body)>;
+        if constexpr (kIsForClients<Body>) ++requests_of_peers_;
         if constexpr (std::is_constructible_v<Message, Body>) {
           on_message(from, std::move(body), outbox);
         }
@@ -267,7 +280,7 @@ Arrival Life::arrival(const Requester& requester, Time deadline) const {
 
 void Life::on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox) {
   const auto [now, wall_now] = moment();
-  if (put.source == Source::kHint && from != self_) convergence_.hint_pacer().on_hint(from, put, now);
+  if (put.source == Source::kHint && from != self_) convergence_.pace_hint(from, put, now);
   replica_.on(from, std::move(put), {now, wall_now}, outbox);
 }
 
@@ -301,8 +314,7 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
 
 void Life::on_message(NodeId, ClientAnswer&& answer, MessageOutbox& outbox) {
   if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
-  if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox) &&
-      !index_scrubs_.take(answer, outbox))
+  if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox))
     coordinator_.on(answer, moment(), outbox);
 }
 
@@ -379,6 +391,11 @@ void Life::on_read(Answer read) {
     replica_.on(std::move(read), outbox);
   } else if constexpr (std::is_same_v<Answer, LifeReads::JobDone>) {
     read.job.then(read.status, moment(), outbox);
+    if (!read.job.deadline) run_tasks(outbox);
+  } else if constexpr (std::is_same_v<Answer, RangeRead>) {
+    if (!scrubber_.on(read, moment(), outbox) && converging_)
+      convergence_.on(std::move(read), moment(), outbox);
+    if (damage.ok()) run_tasks(outbox);
   } else if (converging_) {
     convergence_.on(std::move(read), moment(), outbox);
   }
@@ -414,7 +431,7 @@ void Life::on_committed(const Commit& commit) {
   store_.keep_storage_keys(subscribers_.has_groups());
   replica_.on_committed(commit.number, now, wall_now, outbox);
   convergence_.on_committed(commit.number, {now, wall_now}, outbox);
-  if (!failed_) map_builder_.on_committed({now, wall_now}, outbox);
+  if (!failed_) tasks_.tick({now, wall_now}, outbox);  // A busy store is between two batches only now.
   perform(outbox);
   if (!failed_ && !store_.loss().ok()) callbacks_.failed(store_.loss());
   if (!failed_ && has_retired_boot(store_))
@@ -545,7 +562,7 @@ void Life::set_clock(int64_t correction_micros, Duration doubt, bool is_confirme
 
 void Life::pace_transfers(TransferPace::Second second) {
   const LatencyHistogram latencies = coordinator_.statistics().take_recent();
-  second.most_taken_in = std::max(second.most_taken_in, convergence_.pace().taken_in());
+  second.most_taken_in = std::max(second.most_taken_in, convergence_.pace().load());
   second.requests = latencies.count();
   second.p99_us = latencies.quantile_us(0.99);
   const Time now = environment_.clock.now();
@@ -553,6 +570,16 @@ void Life::pace_transfers(TransferPace::Second second) {
   second.has_just_returned = !paced_at_ || now > *paced_at_ + kPaceGapOfAbsence;
   paced_at_ = now;
   convergence_.pace_transfers(second);
+  tasks_.on_second(second.requests + std::exchange(requests_of_peers_, 0), now);
+}
+
+// A pause that ends much later than it could was set by a wrong clock.
+void Life::pause_tasks(WallMicros until) {
+  const auto [now, wall_now] = moment();
+  const Duration left(until > wall_now ? static_cast<int64_t>(std::min<uint64_t>(until - wall_now, INT64_MAX))
+                                       : 0);
+  const bool is_paused = left > Duration() && left <= kTaskPause + std::chrono::minutes(1);
+  tasks_.pause_until(is_paused ? now + left : Time::min());
 }
 
 PeerState Life::summary() const {
@@ -570,7 +597,7 @@ PeerState Life::summary() const {
           .takeover_partitions = static_cast<uint32_t>(convergence_.takeover().partitions()),
           .takeover_ready = static_cast<uint32_t>(convergence_.taken_over()),
           .bears = convergence_.pace().bears(),
-          .taken_in = convergence_.pace().taken_in(),
+          .taken_in = convergence_.pace().load(),
           .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now()),
           .retired_head = retirement().stored_head().digest,
           .closed_retired_head = retirement().has_closed_head(),
@@ -609,6 +636,7 @@ void Life::on_tick(Time now) {
   for (ProtocolCore* core : cores_) {
     if (converging_ || core != &convergence_) core->tick(moment, outbox);
   }
+  coordinator_.environment().catching_up = convergence_.environment().hints_first.catching_up(now);
   if (converging_ && !failed_) group_names_.on_tick(ring_view(), jobs_, now);
   hint_overflow_log_.look(convergence_.hint_keeper().overflows(), hints_.counts(), ring_view());
   if (!outbox.empty()) perform(outbox);
@@ -664,6 +692,12 @@ void Life::reclaim_all(std::function<void(Result<CompactReport>)> done) {
     jobs_.run(
         Lane::kRead, [report](Engine& engine) { *report = compact_store(engine); }, finish);
   });
+}
+
+void Life::reclaim_hints() {
+  MessageOutbox outbox;
+  outbox.send(self_, ReclaimDisk{.lower = "", .upper = above_all_keys(), .family = Family::kHints});
+  perform(outbox);
 }
 
 void Life::fail_all(const Status& why) {

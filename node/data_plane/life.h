@@ -36,9 +36,10 @@
 #include "replication/index/index_check.h"
 #include "replication/index/index_reader.h"
 #include "replication/index/index_scans.h"
-#include "replication/index/index_scrubs.h"
 #include "replication/replica/replica.h"
 #include "replication/ring/ring.h"
+#include "replication/tasks/scrubber.h"
+#include "replication/tasks/tasks.h"
 #include "replication/watch/subscribers.h"
 #include "replication/watch/watches.h"
 #include "storage/record_store.h"
@@ -94,7 +95,8 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_request(const Arrival& arrival, Request&& request) {
     MessageOutbox outbox;
     if constexpr (std::is_same_v<Request, ClientScrub>) {
-      convergence_.on(index_scrubs_.begin(arrival), request, outbox);
+      scrubber_.on(arrival, request, outbox);
+      run_tasks(outbox);
     } else if constexpr (kTraitsOf<Request>.served_by == ServedBy::kConvergence) {
       convergence_.on(arrival, request, outbox);
     } else if constexpr (std::is_same_v<Request, ClientScan>) {
@@ -149,6 +151,7 @@ class Life final : public DataPlane, private Committer::Observer {
   bool retire_boots_alone() override;
   void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) override;
   void pace_transfers(TransferPace::Second second) override;
+  void pause_tasks(WallMicros until) override;
   void lose_all() override;
   PeerState summary() const override;
   Fitness disk_fitness() const override;
@@ -176,7 +179,7 @@ class Life final : public DataPlane, private Committer::Observer {
     converging_ = false;
     atomic_writes_.stop_repeating();
     index_check_.stop();
-    map_builder_.stop();
+    tasks_.stop();
     engine_->stop_reclaiming();
   }
 
@@ -200,6 +203,7 @@ class Life final : public DataPlane, private Committer::Observer {
   // All that was deleted gives its disk back; takes as long as rewriting the store.
   // `done` may be empty. It is not called if the store fails first.
   void reclaim_all(std::function<void(Result<CompactReport>)> done = nullptr);
+  void reclaim_hints();
   bool is_reclaiming() const { return reclaims_ > 0; }
   uint64_t reclaims_begun() const { return reclaims_begun_; }
 
@@ -222,6 +226,7 @@ class Life final : public DataPlane, private Committer::Observer {
   const RecordStore& store() const { return store_; }
   BucketMap& bucket_map() { return store_.bucket_map(); }
   const MapBuilder& map_builder() const { return map_builder_; }
+  const Scrubber& scrubber() const { return scrubber_; }
   const Engine& engine() const { return *engine_; }
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
@@ -250,6 +255,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void dispatch(NodeId to, Message& message);
   void handle(Message& message);
   void run_ready();
+  void run_tasks(MessageOutbox& outbox);
   void flush(std::function<void(Status)> done);
   void withdraw_from_local_reader() const;
   void note_if_forwarded(const Message& message) const;
@@ -303,15 +309,18 @@ class Life final : public DataPlane, private Committer::Observer {
                              [this] { return pins_.size() > 0; }, settings_.erasures_of_index_gap}};
   IndexScans index_scans_{coordinator_, settings_.admission};
   MapBuilder map_builder_{self_, *engine_, store_};
-  IndexScrubs index_scrubs_{coordinator_.environment(), index_check_};
+  Scrubber scrubber_{convergence_.environment(), index_check_, settings_.scrub_interval};
+  Tasks tasks_{convergence_.environment().pace,
+               {&map_builder_, &index_check_.builds(), &convergence_.eraser(), &index_check_, &scrubber_}};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
   // The coordinator comes next, because the registers and the watches share its view.
-  const std::array<ProtocolCore*, 12> cores_ = {&cuts_,        &coordinator_,  &registers_,   &atomic_writes_,
-                                                &watches_,     &subscribers_,  &index_check_, &index_reader_,
-                                                &index_scans_, &index_scrubs_, &map_builder_, &convergence_};
+  const std::array<ProtocolCore*, 12> cores_ = {&cuts_,        &coordinator_, &registers_,   &atomic_writes_,
+                                                &watches_,     &subscribers_, &index_check_, &index_reader_,
+                                                &index_scans_, &scrubber_,    &convergence_, &tasks_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
   std::optional<Time> paced_at_;
+  uint64_t requests_of_peers_ = 0;  // since then
   CorrectedClock clock_{environment_.clock, environment_.log};
 
   // In order; what is dispatched may add to what is ready. (A std::deque would allocate for each.)

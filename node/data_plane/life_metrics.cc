@@ -39,6 +39,7 @@ void add_metrics(const Life& life, Metrics& metrics) {
   life.atomic_writes().add_to(metrics);
   life.index_check().add_to(metrics);
   life.map_builder().add_to(metrics);
+  life.scrubber().add_to(metrics);
   metrics.gauge("watch.subscriptions", life.subscribers().size(),
                 "Subscriptions of coordinators that this node keeps as an owner.");
   const Moment moment = life.moment();

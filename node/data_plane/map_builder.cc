@@ -1,6 +1,5 @@
 #include "node/data_plane/map_builder.h"
 
-#include <algorithm>
 #include <chrono>
 #include <vector>
 
@@ -12,20 +11,22 @@ namespace {
 
 // The map keeps the changes of these keys' partitions until they are built.
 constexpr uint64_t kKeysOfMapPin = 100'000;
-constexpr Duration kMapRestMax = std::chrono::seconds(1);
 constexpr Duration kPauseAfterFailedMapStep = std::chrono::seconds(5);
 
 }  // namespace
 
-bool MapBuilder::has_work() const {
-  if (is_stopped_ || is_stepping_ || store_.has_noted_loss()) return false;
-  return build_ != nullptr || store_.bucket_map().wants_build();
+Time MapBuilder::step_due_at() const {
+  return is_stepping_ || store_.has_noted_loss() || !has_work() ? Time::max() : rests_until_;
 }
 
-Time MapBuilder::tick_due_at() const { return has_work() ? rests_until_ : Time::max(); }
+std::vector<TaskProgress> MapBuilder::describe() const {
+  if (!has_work()) return {};
+  const double share_left =
+      static_cast<double>(store_.bucket_map().table().unbuilt()) / store_.leaves().partitions();
+  return {{.kind = "bucket-map", .share_done = 1 - share_left, .bytes_read = bytes_read()}};
+}
 
-void MapBuilder::tick(Moment moment, MessageOutbox& outbox) {
-  if (!has_work() || moment.now < rests_until_) return;
+void MapBuilder::step(Moment /*moment*/, MessageOutbox& outbox) {
   if (build_ == nullptr) {
     // The engine may show a batch before the map has heard of its commit.
     if (store_.under_way() != 0 && !planted(Plant::kBuildMidBatch)) return;
@@ -34,15 +35,16 @@ void MapBuilder::tick(Moment moment, MessageOutbox& outbox) {
   }
   is_stepping_ = true;
   const auto work = [build = build_.get()](Engine&) { return build->step(); };
-  const auto then = [this, began_at = moment.now](const Status& status, Moment ended, MessageOutbox& later) {
-    on_step(status, began_at, ended.now, later);
+  const auto then = [this](const Status& status, Moment ended, MessageOutbox& later) {
+    on_step(status, ended.now, later);
   };
   outbox.send(self_, DiskJob{std::nullopt, work, then});
 }
 
-void MapBuilder::on_step(const Status& status, Time began_at, Time now, MessageOutbox& outbox) {
+void MapBuilder::on_step(const Status& status, Time now, MessageOutbox& outbox) {
   CHECK(is_stepping_ && build_ != nullptr);
   is_stepping_ = false;
+  count_work({.seeks = 1, .records = build_->records_of_step(), .bytes = build_->bytes_of_step()});
   BucketMap& map = store_.bucket_map();
   for (const auto& [partition, tally] : build_->take_finished()) {
     if (map.finish_build(partition, tally)) continue;
@@ -51,7 +53,7 @@ void MapBuilder::on_step(const Status& status, Time began_at, Time now, MessageO
   }
   if (!status.ok()) map.abandon_build(build_->present_partition());
   if (!status.ok() || build_->is_done()) build_.reset();
-  rests_until_ = now + (status.ok() ? std::min(now - began_at, kMapRestMax) : kPauseAfterFailedMapStep);
+  if (!status.ok()) rests_until_ = now + kPauseAfterFailedMapStep;
 }
 
 void MapBuilder::add_to(Metrics& metrics) const {

@@ -170,8 +170,10 @@ PeerState ClusterMember::own_state() const {
   state.epoch = epoch_on_disk_;
   state.wall = environment_.clock.wall_now();
   state.boots_met = greetings_.lives_met().digest(ring().description());
-  state.transfer_limit = transfer_limit_.bytes_per_second();
+  state.transfer_limit = transfer_limit_.value();
   state.transfer_limit_set_at = transfer_limit_.set_at();
+  state.tasks_paused_until = tasks_paused_until_.value();
+  state.tasks_pause_set_at = tasks_paused_until_.set_at();
   state.given_up = absences_.given_up();
   state.forgetful = is_forgetful();
   state.release = settings_.release;
@@ -522,6 +524,12 @@ void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
   update_own_state(environment_.clock.now());
 }
 
+void ClusterMember::pause_tasks(Duration duration) {
+  const WallMicros now = cluster_time().now;
+  tasks_paused_until_.set(duration == Duration() ? 0 : now + static_cast<WallMicros>(duration.count()), now);
+  data_plane_.pause_tasks(tasks_paused_until_.value());
+}
+
 // The time comes from the client's clock, which may be ahead.
 void ClusterMember::note_backup(BackupTimes noted) {
   const ClusterTime time = cluster_time();
@@ -553,7 +561,8 @@ void ClusterMember::pace_transfers() {
   for (const Member& member : ring().description().members) {
     const PeerState* state = gossip_->find(member.node);
     if (state == nullptr) continue;
-    transfer_limit_.hear(*state);
+    transfer_limit_.hear(state->transfer_limit, state->transfer_limit_set_at);
+    tasks_paused_until_.hear(state->tasks_paused_until, state->tasks_pause_set_at);
     keep_backup_times(state->backups, time);
     if (!view_.is_reachable(member.node)) continue;
     second.most_taken_in = std::max(second.most_taken_in, state->taken_in);
@@ -561,7 +570,8 @@ void ClusterMember::pace_transfers() {
     second.least_of_others =
         second.least_of_others == 0 ? state->bears : std::min(second.least_of_others, state->bears);
   }
-  second.limit = transfer_limit_.bytes_per_second();
+  second.limit = transfer_limit_.value();
+  data_plane_.pause_tasks(tasks_paused_until_.value());
   data_plane_.pace_transfers(second);
 }
 

@@ -27,6 +27,7 @@
 #include "node/data_plane/environment.h"
 #include "node/membership/cluster_greetings.h"
 #include "node/membership/fitness_announcer.h"
+#include "node/membership/gossiped_setting.h"
 #include "node/membership/health_log.h"
 #include "node/membership/newcomers.h"
 #include "node/membership/peer_traffic.h"
@@ -34,7 +35,6 @@
 #include "node/membership/ring_spread.h"
 #include "node/membership/roll_call.h"
 #include "node/membership/stored_membership.h"
-#include "node/membership/transfer_limit.h"
 #include "node/membership/vote_gate.h"
 #include "node/peer/peer_links.h"
 #include "replication/topology/absences.h"
@@ -99,6 +99,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void end_roll_call(const Status& why) { roll_call_.end_all(why); }
   // Of all members; 0: none.
   void limit_transfers(uint64_t bytes_per_second);
+  // This concerns all members too. A duration of zero ends a pause.
+  void pause_tasks(Duration duration);
   // Keeps each of these times, unless a later one is known. Gossip tells the other members.
   void note_backup(BackupTimes noted);
   // Adopts a ring that no majority has chosen (cluster_forcing.h), and sends it to all members.
@@ -195,7 +197,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   bool older_copy_logged_ = false;
   bool renewal_logged_ = false;
   bool own_votes_void_ = false;  // those in the proposal under way
-  TransferLimit transfer_limit_;
+  GossipedSetting transfer_limit_;
+  GossipedSetting tasks_paused_until_;
   BackupTimes backups_ = settings_.backups;
   Absences absences_;
   ClusterClock clock_;

@@ -29,7 +29,8 @@ Partition saved_position(std::string_view saved, uint64_t drop_epoch) {
 
 BucketEraser::BucketEraser(ConvergenceEnvironment& environment, std::string_view saved)
     : environment_(environment), drop_epoch_(environment.view.ring().description().last_drop_epoch) {
-  if (drop_epoch_ != 0) start_at(saved_position(saved, drop_epoch_));
+  const Partition all = environment.view.ring().partitions();
+  start_at(drop_epoch_ == 0 ? all : std::min(saved_position(saved, drop_epoch_), all));
 }
 
 void BucketEraser::on_ring() {
@@ -48,9 +49,19 @@ void BucketEraser::start_at(Partition first) {
   erased_ = 0;
 }
 
-void BucketEraser::tick(Moment moment, MessageOutbox& outbox) {
-  if (left_.empty() || walk_ || moment.now < rests_until_) return;
-  if (environment_.store.last_committed() >= starts_after_) walk_next_partition(moment.now, outbox);
+Task::Urgency BucketEraser::urgency() const {
+  return environment_.puts_refused.empty() ? Urgency::kCanWait : Urgency::kFreesDisk;
+}
+
+Time BucketEraser::step_due_at() const {
+  const bool is_stepping = walk_ && (walk_->ticket != 0 || !walk_->erasures.empty());
+  if (is_stepping || environment_.store.last_committed() < starts_after_) return Time::max();
+  return left_.empty() && saved_ == environment_.view.ring().partitions() ? Time::max() : rests_until_;
+}
+
+void BucketEraser::step(Moment moment, MessageOutbox& outbox) {
+  if (!walk_) begin_next_walk(moment.now, outbox);
+  if (walk_) read_on(outbox);
 }
 
 bool BucketEraser::owns(Partition partition) const {
@@ -74,7 +85,7 @@ TokenRanges BucketEraser::ranges_in(Partition partition, const std::vector<std::
 
 // A partition that this node no longer owns must not be written to. It stays on the list until it has been
 // dropped as a whole, because the node may come to own it again before that.
-void BucketEraser::walk_next_partition(Time now, MessageOutbox& outbox) {
+void BucketEraser::begin_next_walk(Time now, MessageOutbox& outbox) {
   auto next = left_.begin();
   const std::vector<std::string> dropped = dropped_buckets();
   while (next != left_.end()) {
@@ -85,7 +96,6 @@ void BucketEraser::walk_next_partition(Time now, MessageOutbox& outbox) {
   save_position(outbox);
   if (next == left_.end()) return retry_later(now);
   walk_ = Walk{.partition = *next};
-  read_on(outbox);
 }
 
 void BucketEraser::read_on(MessageOutbox& outbox) {
@@ -106,8 +116,10 @@ bool BucketEraser::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
     retry_later(moment.now);
     return true;
   }
+  walk_->ticket = 0;
   const RingView& view = environment_.view;
   for (RangeEntry& entry : read.slice.entries) {
+    count_work({.records = 1, .bytes = entry.storage_key.size() + entry.head.content_bytes});
     const std::optional<StorageKeyParts> parts = parse_storage_key(entry.storage_key);
     if (!parts || !view.ring().description().has_dropped(parts->bucket)) continue;
     Place place = view.place(parts->bucket, parts->key);
@@ -117,27 +129,26 @@ bool BucketEraser::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
   }
   walk_->after = std::move(read.slice.last);
   walk_->at_end = read.slice.at_end;
-  advance(moment.now, outbox);
+  count_work({.seeks = 1, .writes = walk_->erasures.size()});
+  end_walk_if_done();
   return true;
 }
 
-bool BucketEraser::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
+bool BucketEraser::on(const ReplicaPutAck& ack, Time now) {
   if (!walk_ || walk_->erasures.erase(ack.request) == 0) return false;
   if (ack.status.ok()) {
     ++erased_;
-    advance(moment.now, outbox);
+    end_walk_if_done();
   } else {
-    retry_later(moment.now);
+    retry_later(now);
   }
   return true;
 }
 
-void BucketEraser::advance(Time now, MessageOutbox& outbox) {
-  if (!walk_->erasures.empty()) return;
-  if (!walk_->at_end) return read_on(outbox);
+void BucketEraser::end_walk_if_done() {
+  if (!walk_->erasures.empty() || !walk_->at_end) return;
   left_.erase(walk_->partition);
   walk_.reset();
-  walk_next_partition(now, outbox);
 }
 
 void BucketEraser::retry_later(Time now) {
@@ -153,13 +164,25 @@ void BucketEraser::save_position(MessageOutbox& outbox) {
   outbox.record({std::string(kBucketsErasedKey), cat(drop_epoch_, " ", first)});
 }
 
+uint64_t BucketEraser::owned_left() const {
+  return static_cast<uint64_t>(
+      std::count_if(left_.begin(), left_.end(), [this](Partition partition) { return owns(partition); }));
+}
+
+std::vector<TaskProgress> BucketEraser::describe() const {
+  if (owned_left() == 0) return {};
+  const double share_left = static_cast<double>(left_.size()) / environment_.view.ring().partitions();
+  return {{.kind = "erasure",
+           .subject = "dropped buckets",
+           .share_done = 1 - share_left,
+           .bytes_read = bytes_read()}};
+}
+
 // Admin::drop_progress reads these.
 void BucketEraser::add_to(Metrics& metrics) const {
-  const auto owned = static_cast<uint64_t>(
-      std::count_if(left_.begin(), left_.end(), [this](Partition partition) { return owns(partition); }));
   metrics.gauge("bucket_drop.epoch", drop_epoch_, "The latest epoch that dropped a bucket.");
   metrics.gauge("bucket_drop.erased", erased_, "Records erased since the latest drop of a bucket.");
-  metrics.gauge("bucket_drop.partitions_left", owned,
+  metrics.gauge("bucket_drop.partitions_left", owned_left(),
                 "Owned partitions that may still hold records of dropped buckets.");
 }
 

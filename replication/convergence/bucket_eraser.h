@@ -14,6 +14,7 @@
 
 #include "base/statistics/metrics.h"
 #include "replication/convergence/convergence_environment.h"
+#include "replication/protocol/task.h"
 
 namespace ringkv {
 
@@ -21,23 +22,27 @@ namespace ringkv {
 // that were dropped up to that epoch. If the record is missing, the walk starts at the first partition.
 inline constexpr std::string_view kBucketsErasedKey = "buckets-erased";
 
-class BucketEraser {
+class BucketEraser final : public Task {
  public:
   // `saved` is the value of kBucketsErasedKey.
   BucketEraser(ConvergenceEnvironment& environment, std::string_view saved);
 
   // Call after the replica and the environment have the new ring.
   void on_ring();
-  void tick(Moment moment, MessageOutbox& outbox);
-  bool is_idle() const { return left_.empty(); }
+
+  Urgency urgency() const override;
+  Time step_due_at() const override;
+  void step(Moment moment, MessageOutbox& outbox) override;
+  std::vector<TaskProgress> describe() const override;
+
   // The next two functions return false if the answer is not for the eraser.
   bool on(RangeRead& read, Moment moment, MessageOutbox& outbox);
-  bool on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);
+  bool on(const ReplicaPutAck& ack, Time now);
 
   void add_to(Metrics& metrics) const;
 
  private:
-  // The walk over one partition. It waits either for a read or for erasures.
+  // The walk over one partition. It waits for its turn, for a read or for erasures.
   struct Walk {
     Partition partition = 0;
     std::string after = {};
@@ -48,11 +53,12 @@ class BucketEraser {
 
   void start_at(Partition first);
   bool owns(Partition partition) const;
-  void walk_next_partition(Time now, MessageOutbox& outbox);
+  void begin_next_walk(Time now, MessageOutbox& outbox);
   std::vector<std::string> dropped_buckets() const;
   TokenRanges ranges_in(Partition partition, const std::vector<std::string>& buckets, std::string_view after);
   void read_on(MessageOutbox& outbox);
-  void advance(Time now, MessageOutbox& outbox);
+  void end_walk_if_done();
+  uint64_t owned_left() const;
   void retry_later(Time now);
   void save_position(MessageOutbox& outbox);
 

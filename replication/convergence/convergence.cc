@@ -19,7 +19,6 @@ Convergence::Convergence(const ConvergenceSettings& settings, const Ring& ring, 
       rounds_(environment_),
       sweeper_(environment_),
       closing_(environment_),
-      scrubber_(environment_),
       former_(environment_),
       eraser_(environment_, buckets_erased) {
   wholeness.forget_foreign(ring, settings.self);
@@ -104,7 +103,11 @@ void Convergence::set_view(const ClusterView& view, Moment moment, MessageOutbox
     const bool reachable = environment_.view.is_reachable(member.node);
     if (reachable == before.is_reachable(member.node)) continue;
     rounds_.set_reachable(member.node, reachable, moment, outbox);
-    if (reachable) delivery_.restart(member.node, moment, outbox);
+    if (reachable) {
+      delivery_.restart(member.node, moment, outbox);
+    } else {
+      environment_.hints_first.on_unreachable(member.node);
+    }
   }
 }
 
@@ -136,10 +139,6 @@ void Convergence::on(const Arrival& arrival, const ClientPurge& purge, MessageOu
   sweeper_.on(arrival, purge, outbox);
 }
 
-void Convergence::on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox) {
-  scrubber_.on(arrival, scrub, outbox);
-}
-
 void Convergence::on(const Arrival& arrival, const ClientTransfers& transfers, MessageOutbox& outbox) {
   rounds_.on(arrival, transfers, outbox);
 }
@@ -164,6 +163,10 @@ void Convergence::on(const Arrival& arrival, const ClientHints&, MessageOutbox& 
   environment_.answer(arrival.requester, std::move(reply), outbox);
 }
 
+void Convergence::pace_hint(NodeId from, const ReplicaPut& hint, Time now) {
+  hint_pacer_.on_hint(from, hint, now, environment_.hints_first.awaits_hints() && !environment_.lacks_data());
+}
+
 void Convergence::on(NodeId from, HintPut put, Moment moment, MessageOutbox& outbox) {
   keeper_.on(from, std::move(put), moment, outbox);
 }
@@ -173,12 +176,12 @@ void Convergence::on(NodeId, HintCovered covered, Moment moment, MessageOutbox& 
 }
 
 void Convergence::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
-  if (eraser_.on(ack, moment, outbox)) return;
+  if (eraser_.on(ack, moment.now)) return;
   if (!delivery_.on(ack, moment, outbox)) rounds_.on(ack, moment, outbox);
 }
 
-void Convergence::on(NodeId from, const RoundCompare& compare, Moment, MessageOutbox& outbox) {
-  source_.on(from, compare, outbox);
+void Convergence::on(NodeId from, const RoundCompare& compare, Moment moment, MessageOutbox& outbox) {
+  source_.on(from, compare, moment.now, outbox);
 }
 
 void Convergence::on(NodeId from, const RoundOpen& open, Moment, MessageOutbox& outbox) {
@@ -215,8 +218,7 @@ void Convergence::on(NodeId, const BootsEnded& ended, Moment moment, MessageOutb
 
 void Convergence::on(RangeRead read, Moment moment, MessageOutbox& outbox) {
   if (source_.on(read, outbox) || rounds_.on(read, moment, outbox)) return;
-  if (eraser_.on(read, moment, outbox)) return;
-  scrubber_.on(read, moment, outbox);
+  eraser_.on(read, moment, outbox);
 }
 
 void Convergence::on(HintRead read, Moment moment, MessageOutbox& outbox) {
@@ -231,12 +233,11 @@ void Convergence::on(TransientRead read, Moment moment, MessageOutbox& outbox) {
   sweeper_.on(read, moment, outbox);
 }
 
-void Convergence::on_committed(BatchNumber batch, Moment moment, MessageOutbox& outbox) {
+void Convergence::on_committed(BatchNumber batch, Moment, MessageOutbox& outbox) {
   environment_.hints.committed(batch);
   if (ready_.epoch != 0 && batch >= ready_.batch) ready_.on_disk = true;
   source_.on_committed(batch, outbox);
   rounds_.on_committed(batch, outbox);
-  scrubber_.on_committed(batch, moment, outbox);
   retirement_.on_committed(batch);
 }
 
@@ -249,11 +250,9 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   const BootClosing::LastComplete last_complete = [this](NodeId node) { return rounds_.last_complete(node); };
   closing_.tick(moment, sweeper_.blocked(), last_complete, outbox);
   retirement_.tick(moment.now, sweeper_.blocked(), last_complete, outbox);
-  scrubber_.tick(moment, outbox);
   former_.tick(moment, outbox);
   environment_.missing.tick(environment_.view, environment_.wholeness.incomplete() > 0,
                             environment_.hints.counts(), moment.now);
-  eraser_.tick(moment, outbox);
   record_wholeness(outbox);
   if (environment_.wholeness.incomplete() == 0) environment_.may_have_lost_votes = false;
   look_ready(moment.now, outbox);
@@ -265,16 +264,14 @@ Time Convergence::tick_due_at() const {
   const bool delivers_hints = std::any_of(
       hints.begin(), hints.end(), [&view](const auto& held) { return view.is_reachable(held.first); });
   const bool takes_in_data = view.ring().description().change || environment_.wholeness.incomplete() > 0;
-  if (delivers_hints || takes_in_data || !hint_pacer_.is_idle() || !rounds_.is_idle() ||
-      !sweeper_.is_idle() || !eraser_.is_idle())
+  if (delivers_hints || takes_in_data || !hint_pacer_.is_idle() || !rounds_.is_idle() || !sweeper_.is_idle())
     return Time::min();
-  return std::min(scrubber_.tick_due_at(), former_.drops_at());
+  return former_.drops_at();
 }
 
 void Convergence::fail_all(const Status& why, Time, MessageOutbox& outbox) {
   rounds_.fail_all(why, outbox);
   sweeper_.fail_all(why, outbox);
-  scrubber_.fail_all(why, outbox);
 }
 
 void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const {
@@ -313,8 +310,6 @@ void Convergence::add_to(Metrics& metrics, Time now, WallMicros wall_now) const 
                 "Partitions that this node stores but no longer owns.");
   metrics.gauge("former.untaken", former_.untaken(), "Former partitions that their owners have yet to pull.");
   metrics.counter("former.dropped", former_.dropped(), "Former partitions that were erased.");
-  metrics.counter("scrub.records", counted.scrubbed_records, "Records checked by scrubs.");
-  metrics.counter("scrub.problems", counted.scrub_problems, "Unreadable or altered records found by scrubs.");
   sweeper_.add_to(metrics, wall_now);
   eraser_.add_to(metrics);
   retirement_.add_to(metrics);

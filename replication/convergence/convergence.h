@@ -1,5 +1,5 @@
 // How copies of one node converge with those of others: hints kept and delivered, rounds pulled and served,
-// tombstones and expired values let go, ended lives closed, data scrubbed. Hands each message to whom it
+// tombstones and expired values let go, ended lives closed. Hands each message to whom it
 // concerns, as Coordinator does for clients' requests.
 //
 // A core: no I/O, no clock of its own. Loop thread.
@@ -22,7 +22,6 @@
 #include "replication/convergence/hint_pacer.h"
 #include "replication/convergence/round_source.h"
 #include "replication/convergence/rounds.h"
-#include "replication/convergence/scrubber.h"
 #include "replication/convergence/sweeper.h"
 #include "replication/protocol/core.h"
 
@@ -52,11 +51,12 @@ class Convergence final : public ProtocolCore {
 
   void on(const Arrival& arrival, const ClientRepair& repair, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientPurge& purge, MessageOutbox& outbox);
-  void on(const Arrival& arrival, const ClientScrub& scrub, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientHints& hints, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientLag& lag, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientTransfers& transfers, MessageOutbox& outbox);
 
+  // Call this for each hint that another node delivers.
+  void pace_hint(NodeId from, const ReplicaPut& hint, Time now);
   void on(NodeId from, HintPut put, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, HintCovered covered, Moment moment, MessageOutbox& outbox);
   void on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox);  // of a kBackground number
@@ -95,6 +95,8 @@ class Convergence final : public ProtocolCore {
   size_t taken_over() const { return environment_.takeover.ready(environment_.view, environment_.wholeness); }
   const TransferPace& pace() const { return environment_.pace; }
   HintPacer& hint_pacer() { return hint_pacer_; }
+  ConvergenceEnvironment& environment() { return environment_; }
+  Task& eraser() { return eraser_; }
   CatchUp& catch_up() { return catch_up_; }
   const HintKeeper& hint_keeper() const { return keeper_; }
 
@@ -118,7 +120,6 @@ class Convergence final : public ProtocolCore {
   Sweeper sweeper_;
   BootClosing closing_;
   BootRetirement retirement_{environment_, closing_};
-  Scrubber scrubber_;
   FormerRanges former_;
   BucketEraser eraser_;
   Ready ready_;

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "replication/convergence/hints_first.h"
 #include "replication/convergence/missing_writes.h"
 #include "replication/convergence/site_refill.h"
 #include "replication/convergence/takeover.h"
@@ -27,10 +28,9 @@ namespace ringkv {
 struct ConvergenceSettings {
   NodeId self;
   Boot boot;
-  Duration round_interval = std::chrono::seconds(10);    // a pair, jittered; zero: only when asked to
-  uint64_t hint_budget_bytes = uint64_t{256} << 20;      // for each intended node; zero: no hints are kept
-  Duration scrub_interval = std::chrono::hours(7 * 24);  // zero: only when asked to
-  Duration drop_grace = std::chrono::minutes(10);  // data of former partitions are kept so long at least
+  Duration round_interval = std::chrono::seconds(10);  // a pair, jittered; zero: only when asked to
+  uint64_t hint_budget_bytes = uint64_t{256} << 20;    // for each intended node; zero: no hints are kept
+  Duration drop_grace = std::chrono::minutes(10);      // data of former partitions are kept so long at least
   TokenFunction token = &token_of;
   LeafLimits leaf_limits = {};
   bool is_first_boot = true;  // of its data directory
@@ -64,8 +64,6 @@ struct ConvergenceStatistics {
   uint64_t expired_erased = 0;
   uint64_t leaves_compacted = 0;
   uint64_t lives_closed = 0;
-  uint64_t scrubbed_records = 0;
-  uint64_t scrub_problems = 0;  // records that can't be read, or aren't what their stored hash says
 };
 
 struct ConvergenceEnvironment {
@@ -93,6 +91,9 @@ struct ConvergenceEnvironment {
            takeover.is_pending(partition);
   }
 
+  // True while the ring changes or this node has incomplete partitions. No pull waits for hints then.
+  bool lacks_data() const { return view.ring().description().change || wholeness.incomplete() > 0; }
+
   // This node may have forgotten votes that a proposer still counts. A new epoch ends that proposer's round,
   // so no anti-entropy round counts until this boot has had one chosen.
   bool awaits_new_epoch() const;
@@ -107,6 +108,7 @@ struct ConvergenceEnvironment {
   Wholeness& wholeness;
   Takeover takeover;
   SiteRefill refill{view, wholeness};
+  HintsFirst hints_first{view, hints};
   MissingWrites missing;
   TransferPace pace;
   std::set<Partition> former;  // not owned any more, and some of it lies here still (former_ranges.h)

@@ -59,6 +59,7 @@ void HintDelivery::restart(NodeId node, Moment moment, MessageOutbox& outbox) {
     courses_.erase(at);
   }
   if (!environment_.hints.counts().contains(node)) return;
+  environment_.hints_first.on_return(node, moment.now);
   Course& course = courses_[node];
   if (goes_on(node, course)) pump(node, course, moment.now, outbox);
 }
@@ -214,6 +215,7 @@ void HintDelivery::on_held(NodeId node, Course& course, RequestNumber number, Ti
                            MessageOutbox& outbox) {
   Flight flight = take(course, number);
   adapt(node, course, now - flight.sent, flight.sent, now);
+  environment_.hints_first.on_delivered(node, now);
   const std::optional<StorageKeyParts> parts = parse_storage_key(flight.hint.storage_key);
   outbox.send(environment_.settings.self,
               HintCovered{.intended = node,
@@ -270,6 +272,7 @@ void HintDelivery::halve(Course& course, Time now) const {
 void HintDelivery::end_turn(NodeId node, Course& course, Time now) const {
   const RingView& view = environment_.view;
   if (!view.is_reachable(node) && !course.passed_over) course.redirected_epoch = view.ring().epoch();
+  environment_.hints_first.on_walk_ended(node);
   course.rests_until = now + (course.passed_over ? kRestAfterFailure : kRestBetweenTurns);
   course.passed_over = false;
   course.at_end = false;

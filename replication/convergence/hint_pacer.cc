@@ -12,8 +12,9 @@ constexpr Duration kHintBurst = std::chrono::milliseconds(10);
 
 }  // namespace
 
-void HintPacer::on_hint(NodeId from, const ReplicaPut& hint, Time now) {
-  const Duration cost = pace_.charge_hint(hint.record->size(), now);
+void HintPacer::on_hint(NodeId from, const ReplicaPut& hint, Time now, bool has_whole_pace) {
+  const Duration at_whole_pace = pace_.charge_hint(hint.record->size(), now);
+  const Duration cost = has_whole_pace ? at_whole_pace : at_whole_pace * 4 / 3;
   paid_at_ = std::min(std::max(paid_at_, now - kHintBurst) + cost, now + kDelayMax);
   if (paid_at_ <= now || delayed_.size() >= kDelayedMax || planted(Plant::kUnpacedHints)) return;
   delayed_.try_emplace({from, hint.request}, Delayed{paid_at_, std::nullopt});

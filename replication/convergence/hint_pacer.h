@@ -2,7 +2,8 @@
 //
 // A hint is written at once, but its acknowledgement waits until the pace allows for the hint's bytes. Each
 // sender has only a window of unacknowledged hints, so all senders together slow down to the pace, whatever
-// their number and release. The same bytes are charged to anti-entropy, which gets what the hints leave.
+// their number and release. Hints get three quarters of the pace, or all of it while anti-entropy waits for
+// them. The same bytes are charged to anti-entropy, which gets what the hints leave.
 //
 // This is a protocol core. All calls happen on the loop thread.
 #pragma once
@@ -28,7 +29,7 @@ class HintPacer {
   // `pace` outlives the pacer.
   explicit HintPacer(TransferPace& pace) : pace_(pace) {}
 
-  void on_hint(NodeId from, const ReplicaPut& hint, Time now);
+  void on_hint(NodeId from, const ReplicaPut& hint, Time now, bool has_whole_pace = false);
   // Returns true if the acknowledgement must not be sent yet. tick() then sends it when it is due.
   bool delays(NodeId to, const ReplicaPutAck& ack);
   void tick(Time now, MessageOutbox& outbox);

@@ -95,7 +95,9 @@ void PartitionRound::compare(const std::vector<RoundLeaves::LeafDigest>& digests
     if (theirs[leaf].hash == own.hash || (claims_nothing && theirs[leaf] == Leaf())) continue;
     to_pull_[leaf] = theirs[leaf];
     largest_leaf_bytes_ = std::max<uint64_t>(largest_leaf_bytes_, theirs[leaf].bytes);
-    if (!source_is_whole_ && own.keys > theirs[leaf].keys) counts_.keys_ahead += own.keys - theirs[leaf].keys;
+    if (source_is_whole_ || own.keys <= theirs[leaf].keys) continue;
+    counts_.keys_ahead += own.keys - theirs[leaf].keys;
+    counts_.bytes_ahead += own.bytes;
   }
 }
 
@@ -195,7 +197,8 @@ void PartitionRound::begin_window() {
   if (window_.is_only()) return;
   ++environment_.statistics.windows;
   counts_.keys_in_windows += window_.records().size();
-  environment_.pace.charge_comparison(1, 2 * window_.records().size());
+  environment_.pace.charge_comparison(
+      {.seeks = 1, .records = 2 * window_.records().size(), .bytes = window_.bytes()});
 }
 
 bool PartitionRound::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
@@ -239,7 +242,7 @@ void PartitionRound::keep_own(RangeSlice& slice) {
 // One thing at a time: what the source can tell to be lacking; what is only here; then of the leaves that
 // differ still the own list, what the source sends with records, its keys, what is lacking of those.
 void PartitionRound::advance(Moment moment, MessageOutbox& outbox) {
-  if (ended_ || !own_listed_ || question_ != 0 || ask_again_at_ || !puts_.empty()) return;
+  if (ended_ || !own_listed_ || question_ != 0 || ask_again_at_ || put_ != 0) return;
   if (must_wait(moment.now)) return;
   // The source may have far more keys in the window than this node, so the listing pauses for their fetch.
   if (walk_ == Walk::kKeysOnly && to_fetch_.size() >= window_records()) walk_ = Walk::kFetch;
@@ -251,7 +254,7 @@ void PartitionRound::advance(Moment moment, MessageOutbox& outbox) {
   if (keys_only_.any()) return begin(Walk::kKeysOnly, outbox);
   if (!to_fetch_.empty()) return begin(Walk::kFetch, outbox);
   drop_unlisted(moment, outbox);
-  if (!puts_.empty() || ended_) return;
+  if (put_ != 0 || ended_) return;
   window_.move_on();
   if (window_.is_first()) return pull_leaves(moment, outbox);
   list_own(outbox);
@@ -267,15 +270,15 @@ bool PartitionRound::must_wait(Time now) {
 
 // Counts the keys that are here. Those that only the source has are charged when their records arrive.
 void PartitionRound::charge_for(const LeafSet& leaves) {
-  uint64_t filled = 0;
-  uint64_t keys = 0;
+  DiskWork work;
   for (uint32_t leaf = 0; leaf < kLeavesPerPartition; ++leaf) {
     if (!leaves[leaf]) continue;
     const Leaf own = own_leaf(leaf);
-    filled += own != Leaf() ? 1 : 0;
-    keys += own.keys;
+    if (own != Leaf()) work += {.seeks = 1, .records = own.keys, .bytes = own.bytes};
   }
-  environment_.pace.charge_comparison(filled, keys);
+  // A source that is being filled has little to give, and needs the disks and the link for itself.
+  if (!source_is_whole_) work.bytes *= 2;
+  environment_.pace.charge_comparison(work);
 }
 
 void PartitionRound::begin(Walk walk, MessageOutbox& outbox) {
@@ -357,18 +360,19 @@ void PartitionRound::take(RoundSlice& slice, Moment moment, MessageOutbox& outbo
   const auto floor = std::make_shared<const Floor>(std::move(slice.floor));
   for (RoundSlice::Entry& entry : slice.entries) {
     if (ended_) return;
-    take(entry, floor, claims, moment, outbox);
+    take(entry, floor, claims);
   }
+  send_puts(moment, outbox);
 }
 
 void PartitionRound::take(RoundSlice::Entry& entry, const std::shared_ptr<const Floor>& floor,
-                          const SourceClaims& claims, Moment moment, MessageOutbox& outbox) {
+                          const SourceClaims& claims) {
   if (is_in_dropped_bucket(environment_.view, entry.storage_key)) return;
   const auto held = window_.records().find(entry.storage_key);
   const bool is_held = held != window_.records().end();
   if (is_held) held->second.listed = true;
   const OwnKey* own = is_held ? &held->second.own : nullptr;
-  if (entry.dots.empty()) return take_bare(entry, own, floor, claims, moment, outbox);
+  if (entry.dots.empty()) return take_bare(entry, own, floor, claims);
   if (walk_ != Walk::kFetch) {
     const Difference difference = difference_of(entry.dots, own, claims, [this](const Dot& dot) {
       return environment_.store.floor_covers(partition_, dot);
@@ -381,7 +385,7 @@ void PartitionRound::take(RoundSlice::Entry& entry, const std::shared_ptr<const 
   count_received(entry.record->size());
   if (planted(Plant::kForgetReceived)) return;
   const std::vector<Dot> gone = own == nullptr ? std::vector<Dot>() : gone_dots(*own, entry.dots, claims);
-  put(entry.storage_key, std::move(entry.record), floor_for(gone, floor), moment, outbox);
+  put(entry.storage_key, std::move(entry.record), floor_for(gone, floor));
 }
 
 // At once, whatever becomes of the pull: who looks at the figures sees it happen.
@@ -404,8 +408,7 @@ void PartitionRound::count_received(size_t bytes) {
 
 // Only the source's copy knows what it supersedes: there is no telling by its dots.
 void PartitionRound::take_bare(RoundSlice::Entry& entry, const OwnKey* own,
-                               const std::shared_ptr<const Floor>& floor, const SourceClaims& claims,
-                               Moment moment, MessageOutbox& outbox) {
+                               const std::shared_ptr<const Floor>& floor, const SourceClaims& claims) {
   if (entry.record == nullptr) return fail(corruption("has sent neither versions nor a context"));
   Result<RecordHead> head = decode_record_head(*entry.record);
   if (!head.ok()) return fail(head.status());
@@ -417,7 +420,7 @@ void PartitionRound::take_bare(RoundSlice::Entry& entry, const OwnKey* own,
   // What it lacks is no value and no tombstone.
   if (difference == Difference::kSuperseded && !own->transient) count_difference();
   const std::vector<Dot> gone = own == nullptr ? std::vector<Dot>() : gone_dots(*own, {}, claims);
-  put(entry.storage_key, std::move(entry.record), floor_for(gone, floor), moment, outbox);
+  put(entry.storage_key, std::move(entry.record), floor_for(gone, floor));
 }
 
 void PartitionRound::go_behind(RoundSlice& slice) {
@@ -471,40 +474,40 @@ void PartitionRound::drop_unlisted(Moment moment, MessageOutbox& outbox) {
     if (!held.own.transient) count_difference();
     auto bytes = std::make_shared<std::string>();
     encode_record(Record{context_over(gone, held.own), {}}, {}, 0, *bytes);
-    put(storage_key, std::move(bytes), nullptr, moment, outbox);
+    put(storage_key, std::move(bytes), nullptr);
   }
+  send_puts(moment, outbox);
 }
 
 // ---- What changes here
 
-void PartitionRound::put(std::string_view storage_key, SharedBytes record, std::shared_ptr<const Floor> floor,
-                         Moment moment, MessageOutbox& outbox) {
+void PartitionRound::put(std::string_view storage_key, SharedBytes record,
+                         std::shared_ptr<const Floor> floor) {
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
   const BucketDescription* bucket =
       parts ? environment_.view.ring().description().find_stored_bucket(parts->bucket) : nullptr;
   if (bucket == nullptr) return fail(corruption("has sent a record of an unknown bucket"));
-  const RequestNumber number = environment_.next_number();
-  puts_.insert(number);
-  outbox.send(environment_.settings.self,
-              ReplicaPut{.request = number,
-                         .place = environment_.view.place(parts->bucket, parts->key),
-                         .bucket = std::string(parts->bucket),
-                         .key = std::string(parts->key),
-                         .record = std::move(record),
-                         .conflict = conflict_of(*bucket),
-                         .source = Source::kAntiEntropy,
-                         .sync = false,
-                         .deadline = moment.now + kPatience,
-                         .floor = std::move(floor)});
+  to_put_.push_back({.place = environment_.view.place(parts->bucket, parts->key),
+                     .key = std::string(parts->key),
+                     .record = std::move(record),
+                     .conflict = conflict_of(*bucket),
+                     .floor = std::move(floor)});
+}
+
+void PartitionRound::send_puts(Moment moment, MessageOutbox& outbox) {
+  if (to_put_.empty()) return;
+  put_ = environment_.next_number();
+  outbox.send(environment_.settings.self, SlicePut{put_, std::exchange(to_put_, {}), moment.now + kPatience});
 }
 
 bool PartitionRound::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {
-  if (puts_.erase(ack.request) == 0) return false;
+  if (put_ == 0 || ack.request != put_) return false;
+  put_ = 0;
   heard_at_ = moment.now;
-  if (!ack.status.ok()) {
-    fail(ack.status);
-  } else if (puts_.empty()) {
+  if (ack.status.ok()) {
     advance(moment, outbox);
+  } else {
+    fail(ack.status);
   }
   return true;
 }

@@ -15,7 +15,7 @@
 //
 // With a far source it always pauses, and the pull resumes it when there is room for another walk (pull.h).
 //
-// Everything that is pulled ends in a ReplicaPut to the own replica. When all of them are acknowledged, this
+// The records of each slice go to the own replica in one SlicePut. When all of them are acknowledged, this
 // node has all that the source had when its leaves were read, and its floor may say so.
 //
 // Each question has a number of its own, so that an answer that comes twice passes for no other's.
@@ -26,7 +26,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -84,7 +83,8 @@ class PartitionRound {
     uint64_t differences = 0;  // keys of which something was lacking, or was gone there
     uint64_t keys = 0;         // records that came and were lacking
     uint64_t bytes = 0;
-    uint64_t keys_ahead = 0;  // read here only because a source that isn't whole has yet to get them
+    uint64_t keys_ahead = 0;   // read here only because a source that isn't whole has yet to get them
+    uint64_t bytes_ahead = 0;  // of their leaves
     uint64_t keys_in_windows = 0;
   };
   const Counts& counts() const { return counts_; }
@@ -112,10 +112,9 @@ class PartitionRound {
   void ask(MessageOutbox& outbox);
   void settle(const RoundSlice& slice);
   void take(RoundSlice& slice, Moment moment, MessageOutbox& outbox);
-  void take(RoundSlice::Entry& entry, const std::shared_ptr<const Floor>& floor, const SourceClaims& claims,
-            Moment moment, MessageOutbox& outbox);
+  void take(RoundSlice::Entry& entry, const std::shared_ptr<const Floor>& floor, const SourceClaims& claims);
   void take_bare(RoundSlice::Entry& entry, const OwnKey* own, const std::shared_ptr<const Floor>& floor,
-                 const SourceClaims& claims, Moment moment, MessageOutbox& outbox);
+                 const SourceClaims& claims);
   void count_difference();
   void note_missing();
   void count_received(size_t bytes);
@@ -124,8 +123,8 @@ class PartitionRound {
   void keep_own(RangeSlice& slice);
   void drop_equal_leaves();
   void drop_unlisted(Moment moment, MessageOutbox& outbox);
-  void put(std::string_view storage_key, SharedBytes record, std::shared_ptr<const Floor> floor,
-           Moment moment, MessageOutbox& outbox);
+  void put(std::string_view storage_key, SharedBytes record, std::shared_ptr<const Floor> floor);
+  void send_puts(Moment moment, MessageOutbox& outbox);
   void claim_only_wanted();
   void finish();
   void fail(Status why);
@@ -165,7 +164,8 @@ class PartitionRound {
   std::deque<std::string> to_fetch_;
   size_t fetching_ = 0;  // the first so many of them
 
-  std::set<RequestNumber> puts_;  // that aren't acknowledged yet
+  std::vector<SlicePut::Entry> to_put_;
+  RequestNumber put_ = 0;  // of the SlicePut that isn't acknowledged yet
   Time heard_at_;
   bool ended_ = false;
   Status status_;

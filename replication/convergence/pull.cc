@@ -178,7 +178,7 @@ void Pull::pull_on(Moment moment, MessageOutbox& outbox) {
       paused_.pop_front();
       round.resume(moment, outbox);
       hold(round);
-    } else if (may_open() && take_next()) {
+    } else if (may_open() && !waits_for_hints(moment.now) && take_next()) {
       const auto vouched = vouched_.find(to_pull_.front());
       PartitionRound& round =
           rounds_.emplace_back(environment_, source_, to_pull_.front(),
@@ -214,6 +214,10 @@ bool Pull::may_open() const {
     return rounds_.size() + paused_.size() < (open_.count > 0 ? kPartitionsAtOnce : kFarPartitionsAtOnce);
   return rounds_.size() < kPartitionsAtOnce && open_.count < OpenPartitions::kMax &&
          paused_.size() < kPausedMax;
+}
+
+bool Pull::waits_for_hints(Time now) const {
+  return is_periodic_ && !environment_.lacks_data() && environment_.hints_first.must_wait(source_, now);
 }
 
 // A round with a far source always pauses before it walks.
@@ -262,7 +266,7 @@ bool Pull::source_has_data(Partition partition) const {
 // There is nothing to save with a source that lacks the data too.
 bool Pull::must_postpone(Partition partition) {
   return !environment_.view.is_in_own_site(source_) && source_has_data(partition) &&
-         !planted(Plant::kPullFromFarAtOnce) && environment_.refill.must_wait(partition, waits_for_first_);
+         !planted(Plant::kPullFromFarAtOnce) && environment_.refill.must_wait(partition, is_periodic_);
 }
 
 void Pull::look_at_postponed(Time now) {
@@ -318,6 +322,7 @@ void Pull::take(const PartitionRound& round) {
   counts_.keys += round.counts().keys;
   counts_.bytes += round.counts().bytes;
   counts_.keys_ahead += round.counts().keys_ahead;
+  counts_.bytes_ahead += round.counts().bytes_ahead;
   counts_.keys_in_windows += round.counts().keys_in_windows;
   if (round.status().ok()) {
     if (!round.source_is_whole()) source_incomplete_.insert(round.partition());

@@ -62,8 +62,9 @@ class Pull {
   Pull& operator=(const Pull&) = delete;
 
   void start(Moment moment, MessageOutbox& outbox);
-  // Only the pulls that all owners start by themselves may rely on another owner to pull from afar.
-  void wait_for_first_owners() { waits_for_first_ = true; }
+  // Only the pulls that all owners start by themselves wait for hints, or rely on another owner to pull from
+  // afar.
+  void set_periodic() { is_periodic_ = true; }
   void tick(Moment moment, MessageOutbox& outbox);
   // Each false: another's.
   bool on(RoundDigests& digests, Moment moment, MessageOutbox& outbox);
@@ -113,6 +114,7 @@ class Pull {
   void look_at_distance();
   bool may_resume(const PartitionRound& round) const;
   bool may_open() const;
+  bool waits_for_hints(Time now) const;
   // These count a round against the limits while it is in `rounds_`.
   void hold(const PartitionRound& round);
   void release(const PartitionRound& round);
@@ -135,7 +137,7 @@ class Pull {
   std::vector<Partition> shared_;
   std::set<Partition> source_incomplete_;    // of those the source isn't whole, or wasn't at some moment
   std::set<Partition> source_without_data_;  // likewise
-  bool waits_for_first_ = false;
+  bool is_periodic_ = false;
 
   Stage stage_ = Stage::kComparing;
   RequestNumber question_ = 0;  // under way; 0: none

@@ -76,7 +76,7 @@ bool may_lack_keys_only(const Leaf& own, const Leaf& theirs) {
 
 bool wants_records(const Leaf& own, const Leaf& theirs) {
   if (own.keys == theirs.keys && own.bytes == theirs.bytes) return false;
-  return own == Leaf() || theirs.bytes <= kSmallLeafBytes;
+  return own == Leaf() || own.bytes < theirs.bytes / 2 || theirs.bytes <= kSmallLeafBytes;
 }
 
 }  // namespace ringkv

@@ -62,8 +62,8 @@ CausalContext context_over(const std::vector<Dot>& gone, const OwnKey& own);
 bool may_lack_keys_only(const Leaf& own, const Leaf& theirs);
 
 // True where the source's records of a leaf are sent at once, not only their keys and dots: it is small, or
-// nothing of it is here. Not where both sides count the same: then they may differ only by tombstones, which
-// needn't travel when this node has let them go under its floor.
+// under half of its bytes are here. Not where both sides count the same: then they may differ only by
+// tombstones, which needn't travel when this node has let them go under its floor.
 bool wants_records(const Leaf& own, const Leaf& theirs);
 
 }  // namespace ringkv

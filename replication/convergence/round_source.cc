@@ -11,7 +11,7 @@
 
 namespace ringkv {
 
-void RoundSource::on(NodeId from, const RoundCompare& compare, MessageOutbox& outbox) {
+void RoundSource::on(NodeId from, const RoundCompare& compare, Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   RoundDigests reply{.round = compare.round, .source = view.self(), .level = compare.level};
   reply.lives = environment_.store.own_lives();
@@ -22,6 +22,7 @@ void RoundSource::on(NodeId from, const RoundCompare& compare, MessageOutbox& ou
                  [&](Partition partition) { return !environment_.wholeness.is_whole(partition); });
   }
   environment_.refill.report(reply);
+  environment_.hints_first.report(from, now, reply);
   if (compare.level == DigestLevel::kPartitions) {
     std::vector<Partition> asked;
     std::copy_if(compare.ids.begin(), compare.ids.end(), std::back_inserter(asked), [&](Partition partition) {

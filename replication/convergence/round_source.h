@@ -25,7 +25,7 @@ class RoundSource {
 
   explicit RoundSource(ConvergenceEnvironment& environment) : environment_(environment) {}
 
-  void on(NodeId from, const RoundCompare& compare, MessageOutbox& outbox);
+  void on(NodeId from, const RoundCompare& compare, Time now, MessageOutbox& outbox);
   void on(NodeId from, const RoundOpen& open, MessageOutbox& outbox);
   void on(NodeId from, RoundWalk walk, MessageOutbox& outbox);
   bool on(RangeRead& read, MessageOutbox& outbox);  // false: another's

@@ -45,6 +45,7 @@ class RoundWindow {
   // Returns the leaves of the partition that the window touches.
   LeafSet leaves() const;
 
+  uint64_t bytes() const { return bytes_; }
   Records& records() { return records_; }
   const Records& records() const { return records_; }
   WindowDigest digest_in(const LeafSet& leaves) const;

@@ -20,8 +20,11 @@ constexpr size_t kRepairsMax = 16;
 // A large group that is written all the time is likewise read in full by each round.
 Duration rest_after(const Pull& pull) {
   constexpr Duration kRestPerKey = std::chrono::microseconds(20);  // some eight times what reading it takes
+  constexpr uint64_t kBytesOfKey = 200;                            // So many bytes count as one more key.
   constexpr Duration kRestMax = std::chrono::minutes(10);
-  const uint64_t keys = std::max(pull.counts().keys_ahead, pull.counts().keys_in_windows);
+  const PartitionRound::Counts& counts = pull.counts();
+  const uint64_t keys =
+      std::max({counts.keys_ahead, counts.bytes_ahead / kBytesOfKey, counts.keys_in_windows});
   return std::min(kRestMax, kRestPerKey * static_cast<int64_t>(keys));
 }
 
@@ -84,6 +87,7 @@ void Rounds::tick(Moment moment, MessageOutbox& outbox) {
                          environment_.takeover.partitions() > 0 || is_requested_;
   if (is_wanted && moment.now >= starts_at_) start_due(moment, outbox);
   poll_neighbours(moment, outbox);
+  for (const NodeId member : environment_.hints_first.poll(moment.now)) poll(member, outbox);
   answer_repairs(moment, outbox);
 }
 
@@ -95,20 +99,24 @@ void Rounds::start_due(Moment moment, MessageOutbox& outbox) {
     if (moment.now >= source.next_at && environment_.view.is_reachable(node)) {
       const bool rests = moment.now < source.rests_until && !is_in_need;
       source.next_at = moment.now + (is_periodic ? jittered(node) : kRetryAfter);
-      if (!rests && !pulls_all_of(node)) pulls_.at(start(node, {}, moment, outbox)).wait_for_first_owners();
+      if (!rests && !pulls_all_of(node)) pulls_.at(start(node, {}, moment, outbox)).set_periodic();
       ask_to_vouch(node, moment, outbox);
     }
     starts_at_ = std::min(starts_at_, source.next_at);
   }
 }
 
-// A question about no partition is answered with what the neighbour lacks (site_refill.h).
+// The answer to a question about no partition has only the reports (site_refill.h, hints_first.h).
+void Rounds::poll(NodeId member, MessageOutbox& outbox) {
+  if (poll_number_ == 0) poll_number_ = environment_.next_number();
+  outbox.send(member, RoundCompare{.round = poll_number_, .level = DigestLevel::kPartitions, .ids = {}});
+}
+
 void Rounds::poll_neighbours(Moment moment, MessageOutbox& outbox) {
   if (moment.now < polls_at_) return;
   for (const NodeId neighbour : environment_.refill.poll()) {
     polls_at_ = moment.now + SiteRefill::kPollPause;
-    if (poll_number_ == 0) poll_number_ = environment_.next_number();
-    outbox.send(neighbour, RoundCompare{.round = poll_number_, .level = DigestLevel::kPartitions, .ids = {}});
+    poll(neighbour, outbox);
   }
 }
 
@@ -193,6 +201,7 @@ void Rounds::on_boot(NodeId node, Moment moment, MessageOutbox&) {
 
 void Rounds::on(NodeId from, RoundDigests digests, Moment moment, MessageOutbox& outbox) {
   environment_.refill.on_report(from, digests);
+  environment_.hints_first.on_report(from, digests, moment.now);
   if (digests.round == poll_number_) return pull_from_neighbour(from, moment, outbox);
   for (auto& [id, pull] : pulls_) {
     if (pull.source() == from && pull.on(digests, moment, outbox)) return;

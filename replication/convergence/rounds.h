@@ -90,6 +90,7 @@ class Rounds {
   void accept_loss(Repair& repair);
   void learn_sources(Moment moment);
   void start_due(Moment moment, MessageOutbox& outbox);
+  void poll(NodeId member, MessageOutbox& outbox);
   void poll_neighbours(Moment moment, MessageOutbox& outbox);
   void pull_from_neighbour(NodeId neighbour, Moment moment, MessageOutbox& outbox);
   Duration jittered(NodeId source);

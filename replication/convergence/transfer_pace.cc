@@ -12,22 +12,27 @@ constexpr uint64_t kInVain = 3;  // seconds
 constexpr uint64_t kAnswerCostMax = uint64_t{1} << 20;
 constexpr int64_t kBurstPart = 10;  // of a second's pace
 constexpr uint64_t kCatchUpNewsSeconds = 5;
-// In bytes, as shares of the work of writing a record.
-constexpr uint64_t kCostOfComparedLeaf = kTransferCostOfRecord / 4;
-constexpr uint64_t kCostOfComparedKey = kTransferCostOfRecord / 8;
 constexpr auto kMicrosPerSecond = int64_t{1'000'000};
+
+// Reading is cheaper than receiving, which is followed by flushes and compactions.
+uint64_t cost_of(const DiskWork& work) {
+  return work.seeks * kTransferCostOfRecord / 4 + work.records * kTransferCostOfRecord / 8 + work.bytes / 2 +
+         work.writes * kTransferCostOfRecord;
+}
 
 }  // namespace
 
 void TransferPace::on_second(const Second& second) {
   taken_in_ = taken_in_now_;
   taken_in_now_ = 0;
+  of_tasks_ = std::exchange(of_tasks_now_, 0);
   limit_ = second.limit == 0 ? 0 : std::clamp(second.limit, kLeastLimit, kMost);
   learn(second);
   const uint64_t others_bear = second.has_just_returned ? kLeast : second.least_of_others;
   const uint64_t all_bear = others_bear == 0 ? bears_ : std::min(bears_, others_bear);
   pace_ = limit_ != 0 ? limit_ : all_bear;
-  hint_pace_ = std::max({limit_, all_bear, kLeast});
+  task_pace_ = std::max(all_bear, kLeast);
+  hint_pace_ = std::max(limit_, task_pace_);
 }
 
 // The p99 of so few requests is their maximum, so the p99 of several seconds is the largest of theirs.
@@ -121,9 +126,8 @@ void TransferPace::settle(uint64_t reserved, uint64_t bytes, uint64_t records) {
   answer_cost_ = std::clamp<uint64_t>((7 * answer_cost_ + cost) / 8, 1024, kAnswerCostMax);
 }
 
-void TransferPace::charge_comparison(uint64_t leaves, uint64_t keys) {
-  if (limit_ != 0) return;
-  const uint64_t cost = std::min(leaves * kCostOfComparedLeaf + keys * kCostOfComparedKey, kAnswerCostMax);
+void TransferPace::charge_comparison(const DiskWork& work) {
+  const uint64_t cost = cost_of(work);
   balance_ -= static_cast<int64_t>(cost);
   taken_in_now_ += cost;
 }
@@ -136,7 +140,13 @@ Duration TransferPace::charge_hint(uint64_t bytes, Time now) {
     refill(now);
     balance_ = std::max(balance_ - cost, std::min(balance_, -static_cast<int64_t>(pace_)));
   }
-  return Duration(cost * kMicrosPerSecond / static_cast<int64_t>(hint_pace_ / 4 * 3));
+  return Duration(cost * kMicrosPerSecond / static_cast<int64_t>(hint_pace_));
+}
+
+Duration TransferPace::charge_task(const DiskWork& work) {
+  const uint64_t cost = cost_of(work);
+  of_tasks_now_ += cost;
+  return Duration(static_cast<int64_t>(cost * kMicrosPerSecond / task_pace_));
 }
 
 }  // namespace ringkv

@@ -11,9 +11,9 @@
 // against.
 //
 // A record costs its bytes, and 512 more for the work that it makes. Asking reserves what an answer has cost
-// on average, so that many questions at once don't overshoot; the answer settles it. Comparing
-// leaves and keys is charged too, because it keeps both nodes busy even when no record moves. Hints may use
-// three quarters of the pace (hint_pacer.h). An operator's limit counts only the records of anti-entropy.
+// on average, so that many questions at once don't overshoot; the answer settles it. What a comparison reads
+// is charged too, because it keeps both nodes busy even when no record moves. Hints (hint_pacer.h) and tasks
+// (replication/tasks/tasks.h) follow what the clients bear. An operator's limit lowers only anti-entropy.
 //
 // A member that was away starts to catch up the moment it returns, before any latency has been measured. So
 // while a member is away, a node that has clients bears only the least pace, and the catch-up grows from
@@ -29,6 +29,7 @@
 #include "base/limits.h"
 #include "base/time.h"
 #include "replication/convergence/usual_latency.h"
+#include "replication/protocol/disk_work.h"
 
 namespace ringkv {
 
@@ -66,16 +67,18 @@ class TransferPace {
   void settle(uint64_t reserved, uint64_t bytes, uint64_t records);
   // Of a question that is given up.
   void give_back(uint64_t reserved) { balance_ += static_cast<int64_t>(reserved); }
-  // Charges for leaves that are about to be read, here or at a source, and for the keys in them.
-  void charge_comparison(uint64_t leaves, uint64_t keys);
-  // Charges for a hint that has arrived. Returns how long the hints' share of the pace takes to pay for it.
+  // Charges for records that are about to be read, here or at a source.
+  void charge_comparison(const DiskWork& work);
+  // These two return how long the pace takes to pay for a hint that has arrived, or for a task's step.
   Duration charge_hint(uint64_t bytes, Time now);
+  Duration charge_task(const DiskWork& work);
 
   uint64_t bytes_per_second() const { return pace_; }
   uint64_t limit() const { return limit_; }
-  uint64_t bears() const { return bears_; }        // this node, without a limit
-  uint64_t taken_in() const { return taken_in_; }  // in the last second
-  bool is_strained() const { return strained_; }   // requests are too slow here, in the last second
+  uint64_t bears() const { return bears_; }                // this node, without a limit
+  uint64_t taken_in() const { return taken_in_; }          // in the last second
+  uint64_t load() const { return taken_in_ + of_tasks_; }  // That includes the tasks.
+  bool is_strained() const { return strained_; }           // requests are too slow here, in the last second
 
  private:
   std::optional<LatencySample> gather(const Second& second);
@@ -95,6 +98,7 @@ class TransferPace {
   uint64_t limit_ = 0;
   uint64_t bears_ = kFirst;
   uint64_t pace_ = kFirst;
+  uint64_t task_pace_ = kFirst;  // what all members bear
   uint64_t hint_pace_ = kFirst;  // as pace_, but an operator's limit doesn't lower it
   UsualLatency usual_;
   Gathered gathered_;
@@ -109,6 +113,8 @@ class TransferPace {
   uint64_t answer_cost_ = 64 << 10;  // on average
   uint64_t taken_in_ = 0;
   uint64_t taken_in_now_ = 0;
+  uint64_t of_tasks_ = 0;
+  uint64_t of_tasks_now_ = 0;
 };
 
 }  // namespace ringkv

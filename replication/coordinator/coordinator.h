@@ -47,6 +47,7 @@ class Coordinator final : public ProtocolCore {
   void set_registers(RegisterService& registers) { registers_ = &registers; }
   void set_atomic_writes(AtomicService& atomic_writes) { atomic_writes_ = &atomic_writes; }
   RequestEnvironment& environment() { return environment_; }
+  const RequestEnvironment& environment() const { return environment_; }
   // Routes a put again that has certainly not been stamped.
   void take_back(const ReturnedPut& returned, Moment moment, MessageOutbox& outbox);
 

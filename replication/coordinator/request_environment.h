@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/requests/client_message.h"
 #include "replication/coordinator/operation_table.h"
@@ -62,8 +63,9 @@ struct RequestEnvironment {
   RequestNumbers numbers;
   OperationTable operations;
   RequestStatistics statistics;
-  size_t held_bytes = 0;   // of requests under way
-  Duration clock_doubt{};  // so much later than the wall's clock says it may be
+  size_t held_bytes = 0;            // of requests under way
+  std::vector<NodeId> catching_up;  // These members await many hints.
+  Duration clock_doubt{};           // so much later than the wall's clock says it may be
 };
 
 OperationTable::Outcome outcome_of(const Status& status);

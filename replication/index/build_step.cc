@@ -12,31 +12,39 @@ namespace {
 
 constexpr size_t kBytesOfBuildStep = size_t{512} << 10;
 
-// Returns the position of the next step, or nothing at the bucket's end.
+struct WalkedStep {
+  std::optional<std::string> next;  // There is none at the bucket's end.
+  DiskWork work;
+};
+
 template <class Visit>
-Result<std::optional<std::string>> walk_build_step(Engine& engine, const BuildStep& step, Visit visit) {
+Result<WalkedStep> walk_build_step(Engine& engine, const BuildStep& step, Visit visit) {
   // Blocks that seeks have found are kept, because the second walk would pay for each of them again.
   const Caching caching = step.ranges.size() > kRecordsOfBuildStep / 4 ? Caching::kOn : Caching::kOff;
   const std::unique_ptr<Cursor> cursor = seek_records(engine, step.ranges, step.from, "", caching);
   size_t records = 0;
-  size_t bytes = 0;
+  DiskWork work{.seeks = step.ranges.size()};
   for (; cursor->valid(); cursor->next()) {
-    if (records == kRecordsOfBuildStep || bytes >= kBytesOfBuildStep)
-      return std::optional(std::string(cursor->key()));
-    bytes += cursor->key().size() + cursor->value().size();
+    if (records == kRecordsOfBuildStep || work.bytes >= kBytesOfBuildStep)
+      return WalkedStep{std::string(cursor->key()), work};
+    ++work.records;
+    work.bytes += cursor->key().size() + cursor->value().size();
     const std::optional<StorageKeyParts> parts = parse_storage_key(cursor->key());
     if (!parts || parts->bucket != step.bucket) continue;
     ++records;
+    work.writes += step.indexes.size();
     visit(cursor->key(), cursor->value());
   }
   if (!cursor->status().ok()) return cursor->status();
-  return std::optional<std::string>();
+  return WalkedStep{std::nullopt, work};
 }
 
 }  // namespace
 
-Status read_ahead(Engine& engine, const BuildStep& step) {
-  return walk_build_step(engine, step, [](std::string_view, std::string_view) {}).status();
+Result<DiskWork> read_ahead(Engine& engine, const BuildStep& step) {
+  const Result<WalkedStep> walked = walk_build_step(engine, step, [](std::string_view, std::string_view) {});
+  if (!walked.ok()) return walked.status();
+  return walked->work;
 }
 
 Status take_build_step(Engine& engine, const BuildStep& step, const BucketDescription& bucket,
@@ -55,10 +63,11 @@ Status take_build_step(Engine& engine, const BuildStep& step, const BucketDescri
       }
     }
   };
-  const Result<std::optional<std::string>> next = walk_build_step(engine, step, visit);
-  if (!next.ok()) return next.status();
+  const Result<WalkedStep> walked = walk_build_step(engine, step, visit);
+  if (!walked.ok()) return walked.status();
   for (const BuildStep::Index& index : step.indexes) {
-    if (const auto state = advanced.find(index.id); state != advanced.end()) state->second.position = *next;
+    if (const auto state = advanced.find(index.id); state != advanced.end())
+      state->second.position = walked->next;
   }
   states = std::move(advanced);
   return {};

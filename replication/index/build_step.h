@@ -9,6 +9,7 @@
 
 #include "replication/index/build_state.h"
 #include "replication/index/entries.h"
+#include "replication/protocol/disk_work.h"
 #include "storage/buckets/token_ranges.h"
 
 namespace ringkv {
@@ -29,7 +30,7 @@ struct BuildStep {
 };
 
 // Reads the step's records, and keeps nothing. A worker calls this.
-Status read_ahead(Engine& engine, const BuildStep& step);
+Result<DiskWork> read_ahead(Engine& engine, const BuildStep& step);
 
 // Adds the entries to the batch, and advances the states. A failure leaves the states as they were.
 Status take_build_step(Engine& engine, const BuildStep& step, const BucketDescription& bucket,

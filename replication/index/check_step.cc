@@ -24,7 +24,7 @@ class CheckStep {
                                                       : engine_.seek(Family::kIndexes, state_.position, "");
     for (; cursor->valid() && bytes_ < kBytesOfStep && findings_.suspects.size() < kSuspectsOfStep;
          cursor->next()) {
-      bytes_ += cursor->key().size() + cursor->value().size();
+      count({.records = 1, .bytes = cursor->key().size() + cursor->value().size()});
       Status status = of_records ? check_record(cursor->key(), cursor->value()) : check_entry(cursor->key());
       if (!status.ok()) return status;
     }
@@ -33,6 +33,11 @@ class CheckStep {
   }
 
  private:
+  void count(const DiskWork& work) {
+    findings_.work += work;
+    bytes_ += work.bytes + work.seeks * kBytesOfLookUp;
+  }
+
   Status check_record(std::string_view storage_key, std::string_view record) {
     const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
     const auto named = parts ? buckets_.find(parts->bucket) : buckets_.end();
@@ -44,7 +49,7 @@ class CheckStep {
       std::string value;
       const Result<Lookup> found = engine_.get_in_passing(Family::kIndexes, entry, value);
       if (!found.ok()) return found.status();
-      bytes_ += kBytesOfLookUp;
+      count({.seeks = 1});
       if (*found == Lookup::kAbsent) findings_.suspects.push_back({std::string(storage_key), entry});
     }
     return {};
@@ -54,7 +59,7 @@ class CheckStep {
     const std::string storage_key = storage_key_of(entry);
     const Result<DueEntries> due = read_due_entries(engine_, buckets_, storage_key);
     if (!due.ok()) return due.status();
-    bytes_ += kBytesOfLookUp + due->record_bytes;
+    count({.seeks = 1, .bytes = due->record_bytes});
     if (!due->entries.contains(entry)) findings_.suspects.push_back({storage_key, std::string(entry)});
     return {};
   }

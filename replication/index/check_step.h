@@ -6,6 +6,7 @@
 
 #include "replication/index/check_state.h"
 #include "replication/index/entry_writes.h"
+#include "replication/protocol/disk_work.h"
 
 namespace ringkv {
 
@@ -15,6 +16,7 @@ inline constexpr size_t kRecordsOfCheckStep = 1024;
 struct CheckFindings {
   std::vector<IndexSuspect> suspects;
   std::string next;  // The walk goes on at this key. It is empty at the end.
+  DiskWork work;
 };
 
 // Goes on with the state's walk. A walk of the records reads only `ranges`.

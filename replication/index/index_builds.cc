@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <utility>
 #include <vector>
 
 #include "base/check.h"
 #include "base/plants.h"
+#include "base/text.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {
@@ -23,6 +25,10 @@ std::vector<Partition> partitions_owned_in(const RingView& view) {
 }
 
 }  // namespace
+
+double IndexBuilds::Build::share_walked() const {
+  return state.position ? std::ldexp(static_cast<double>(token_at(*state.position)), -64) : 1;
+}
 
 void IndexBuilds::add(uint64_t index, Build build) {
   build.is_ready = build.is_ready || !build.state.position;
@@ -49,6 +55,7 @@ void IndexBuilds::stage(uint64_t index, const Build& build) {
 void IndexBuilds::count_walking() {
   walking_ = std::count_if(builds_.begin(), builds_.end(),
                            [](const auto& build) { return build.second.state.position.has_value(); });
+  if (walking_ == 0) is_repairing_ = false;
 }
 
 // A new index has had no turn, so it comes first.
@@ -72,10 +79,30 @@ TokenRanges IndexBuilds::ranges_of(const BuildStep& step) {
   return store_.bucket_map().find(search);
 }
 
-void IndexBuilds::tick(Time now, MessageOutbox& outbox) {
-  now_ = now;
-  if (is_idle() || is_stepping_ || is_stopped_) return;
-  const std::optional<uint64_t> next = next_in_turn(now);
+Time IndexBuilds::step_due_at() const {
+  return is_idle() || is_stepping_ || !puts_refused_.empty() ? Time::max() : Time::min();
+}
+
+std::vector<TaskProgress> IndexBuilds::describe() const {
+  std::vector<TaskProgress> all;
+  if (is_idle()) return all;
+  for (const BucketDescription& bucket : view_.ring().description().buckets) {
+    for (const IndexDescription& index : bucket.indexes) {
+      const Build& build = builds_.at(index.id);
+      if (!build.state.position) continue;
+      all.push_back({.kind = build.is_ready ? "index-count" : "index-build",
+                     .subject = cat(bucket.name, "/", index.name),
+                     .share_done = build.share_walked(),
+                     .bytes_read = build.bytes_read,
+                     .is_blocked = !puts_refused_.empty()});
+    }
+  }
+  return all;
+}
+
+void IndexBuilds::step(Moment moment, MessageOutbox& outbox) {
+  now_ = moment.now;
+  const std::optional<uint64_t> next = next_in_turn(now_);
   if (!next) return;
   const Build& first = builds_.at(*next);
   BuildStep step{.bucket = first.bucket, .from = *first.state.position};
@@ -92,8 +119,18 @@ void IndexBuilds::tick(Time now, MessageOutbox& outbox) {
 
   // All buckets share the commit thread, so a worker first brings the records into memory.
   const auto shared = std::make_shared<BuildStep>(std::move(step));
-  const auto work = [shared](Engine& engine) { return read_ahead(engine, *shared); };
-  const auto then = [this, shared](const Status& status, Moment, MessageOutbox&) {
+  const auto done = std::make_shared<DiskWork>();
+  const auto work = [shared, done](Engine& engine) {
+    const Result<DiskWork> read = read_ahead(engine, *shared);
+    if (read.ok()) *done = *read;
+    return read.status();
+  };
+  const auto then = [this, shared, done](const Status& status, Moment, MessageOutbox&) {
+    count_work(*done);
+    for (const BuildStep::Index& index : shared->indexes) {
+      if (const auto build = builds_.find(index.id); build != builds_.end())
+        build->second.bytes_read += done->bytes;
+    }
     on_read(std::move(*shared), status);
   };
   outbox.send(view_.self(), DiskJob{std::nullopt, work, then});

@@ -9,14 +9,16 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "replication/index/entry_writes.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/ring_view.h"
+#include "replication/protocol/task.h"
 
 namespace ringkv {
 
-class IndexBuilds {
+class IndexBuilds final : public Task {
  public:
   struct Build {
     std::string bucket;  // its stored name
@@ -25,16 +27,19 @@ class IndexBuilds {
     IndexCounts last_counts = {};  // They stand in for the state's while a ready index is counted again.
     BatchNumber starts_after = 0;  // Records up to this batch may have been staged without their entries.
     uint64_t last_turn = 0;
+    uint64_t bytes_read = 0;
     uint32_t failures = 0;  // in a row
     Status failure = {};
     Time paused_until = {};
 
+    // Tokens are spread evenly, so the position tells how much of the bucket lies behind it.
+    double share_walked() const;
     const IndexCounts& counts() const { return is_ready && state.position ? last_counts : state.counts; }
   };
 
   // The references outlive this object.
-  IndexBuilds(const RingView& view, RecordStore& store, uint64_t generation)
-      : view_(view), store_(store), generation_(generation) {}
+  IndexBuilds(const RingView& view, RecordStore& store, const std::string& puts_refused, uint64_t generation)
+      : view_(view), store_(store), puts_refused_(puts_refused), generation_(generation) {}
 
   void add(uint64_t index, Build build);
   void drop(uint64_t index);
@@ -42,8 +47,14 @@ class IndexBuilds {
   bool is_idle() const { return walking_ == 0; }
   bool has_waiting_step() const { return waiting_.has_value(); }
 
-  // Each call begins at most one step.
-  void tick(Time now, MessageOutbox& outbox);
+  // The builds that are under way replace lost entries, or give a new member its first ones.
+  void set_repairing() { is_repairing_ = walking_ > 0; }
+
+  Urgency urgency() const override { return is_repairing_ ? Urgency::kNeeded : Urgency::kCanWait; }
+  Time step_due_at() const override;
+  void step(Moment moment, MessageOutbox& outbox) override;
+  std::vector<TaskProgress> describe() const override;
+  // The step under way is not finished.
   void stop() { is_stopped_ = true; }
 
   // Adds the waiting step, and the states that the batch may change.
@@ -61,14 +72,16 @@ class IndexBuilds {
 
   const RingView& view_;
   RecordStore& store_;
+  const std::string& puts_refused_;
   const uint64_t generation_;
   std::map<uint64_t, Build> builds_;  // by the id of the index
   size_t walking_ = 0;                // of those
   uint64_t turns_ = 0;
-  Time now_;                          // at the last tick
+  Time now_;                          // when the last step began
   bool is_stepping_ = false;          // from the worker's read to the commit
   std::optional<BuildStep> waiting_;  // for the open batch
   bool is_stopped_ = false;
+  bool is_repairing_ = false;
 };
 
 }  // namespace ringkv

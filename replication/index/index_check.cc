@@ -30,11 +30,13 @@ std::string skipped_example(const IndexCounts& counts, bool hides_keys) {
 IndexCheck::IndexCheck(const Parts& parts, SavedIndexes saved)
     : parts_(parts),
       state_(saved.check.value_or(CheckState())),
-      builds_(parts.view, parts.store, saved.generation) {
+      builds_(parts.view, parts.store, parts.puts_refused, saved.generation) {
   adopt_indexes(std::move(saved.builds));
   // After damage, older entries may be back.
   if (saved.check || builds_.all().empty()) return;
   ask_for(CheckWalk::kEntries);
+  is_repairing_ = true;
+  builds_.set_repairing();
   save();
 }
 
@@ -83,11 +85,14 @@ void IndexCheck::begin(CheckWalk walk) {
   ++restarts_;
   state_.walk = walk;
   state_.position.clear();
+  records_walked_ = 0;
+  is_repairing_ = false;
   if (state_.then <= walk) state_.then = CheckWalk::kNone;
 }
 
 // A walk under way is finished first, so that a long ring change can't keep a check from ending.
 void IndexCheck::ask_for(CheckWalk walk) {
+  is_only_for_run_ = false;
   if (state_.walk == CheckWalk::kNone) return begin(walk);
   state_.then = std::max(state_.then, walk);
 }
@@ -149,9 +154,18 @@ std::span<const std::string> IndexCheck::added_under_way() const {
 
 bool IndexCheck::run() {
   if (builds_.all().empty()) return false;
+  const bool is_only_for_run = state_.walk == CheckWalk::kNone || is_only_for_run_;
   ask_for(CheckWalk::kRecords);
+  is_only_for_run_ = is_only_for_run;
   save();
   return true;
+}
+
+void IndexCheck::cancel_run() {
+  if (!is_only_for_run_ || state_.walk == CheckWalk::kNone) return;
+  state_.then = CheckWalk::kNone;
+  begin(CheckWalk::kNone);
+  save();
 }
 
 // No later write might come that would make the engine compact these ranges.
@@ -162,16 +176,9 @@ void IndexCheck::reclaim_dropped(MessageOutbox& outbox) {
   dropped_.clear();
 }
 
-Time IndexCheck::tick_due_at() const {
-  const bool has_work = state_.walk != CheckWalk::kNone || !builds_.is_idle();
-  return has_work && can_step() ? Time::min() : Time::max();
-}
-
-// Each tick begins at most one step of the builds, and one of the check.
 void IndexCheck::tick(Moment moment, MessageOutbox& outbox) {
   if (!dropped_.empty() && awaited_ == 0 && !is_stopped_) reclaim_dropped(outbox);
   if (builds_.all().empty() || !can_step()) return;
-  builds_.tick(moment.now, outbox);
   const auto interval_ms =
       static_cast<uint64_t>(std::chrono::ceil<std::chrono::milliseconds>(parts_.interval).count());
   // A clock that was far ahead at the last check must not put off the next one.
@@ -179,14 +186,33 @@ void IndexCheck::tick(Moment moment, MessageOutbox& outbox) {
   if (state_.checked_ms == 0) state_.checked_ms = now_ms;  // A new index needs no check yet.
   const uint64_t apart_ms = std::max(now_ms, state_.checked_ms) - std::min(now_ms, state_.checked_ms);
   if (is_done() && interval_ms != 0 && apart_ms >= interval_ms) {
-    begin(CheckWalk::kRecords);
+    ask_for(CheckWalk::kRecords);
     save();
   }
-  if (state_.walk != CheckWalk::kNone && awaited_ == 0 && !is_stepping_ && moment.now >= paused_until_)
-    begin_step(outbox);
 }
 
-void IndexCheck::begin_step(MessageOutbox& outbox) {
+Time IndexCheck::step_due_at() const {
+  const bool may_step = state_.walk != CheckWalk::kNone && awaited_ == 0 && !is_stepping_ && can_step();
+  return may_step ? paused_until_ : Time::max();
+}
+
+// Entries are not in the order of tokens, so their share is an estimate.
+std::vector<TaskProgress> IndexCheck::describe() const {
+  if (state_.walk == CheckWalk::kNone) return {};
+  uint64_t entries = 0;
+  for (const auto& [id, build] : builds_.all()) entries += build.counts().keys - build.counts().skipped;
+  const bool of_records = state_.walk == CheckWalk::kRecords;
+  const double share_done = of_records ? std::ldexp(static_cast<double>(token_at(state_.position)), -64)
+                                       : static_cast<double>(records_walked_) /
+                                             static_cast<double>(std::max(entries, records_walked_ + 1));
+  return {{.kind = "index-check",
+           .subject = of_records ? "records" : "entries",
+           .share_done = share_done,
+           .bytes_read = bytes_read(),
+           .is_blocked = !parts_.puts_refused.empty()}};
+}
+
+void IndexCheck::step(Moment /*moment*/, MessageOutbox& outbox) {
   is_stepping_ = true;
   const auto findings = std::make_shared<CheckFindings>();
   TokenRanges ranges;
@@ -203,6 +229,7 @@ void IndexCheck::begin_step(MessageOutbox& outbox) {
   const auto then = [this, findings, restarts = restarts_](const Status& status, Moment moment,
                                                            MessageOutbox&) {
     is_stepping_ = false;
+    count_work(findings->work);
     if (!status.ok()) paused_until_ = moment.now + kPauseAfterFailedStep;
     if (status.ok() && restarts == restarts_ && !is_stopped_) on_step(std::move(*findings), moment);
   };
@@ -212,6 +239,7 @@ void IndexCheck::begin_step(MessageOutbox& outbox) {
 // The suspects and the new position go into the same batch.
 void IndexCheck::on_step(CheckFindings findings, Moment moment) {
   suspects_ = std::move(findings.suspects);
+  records_walked_ += findings.work.records;
   state_.position = std::move(findings.next);
   if (state_.position.empty() && state_.walk == CheckWalk::kRecords) {
     state_.checked_ms = milliseconds(moment.wall_now);
@@ -242,13 +270,11 @@ std::vector<IndexProgress> IndexCheck::progress() const {
   for (const BucketDescription& bucket : ring.buckets) {
     for (const IndexDescription& index : bucket.indexes) {
       const IndexBuilds::Build& build = builds_.all().at(index.id);
-      // Tokens are spread evenly, so the position tells how much of the bucket lies behind it.
-      const Token walked = token_at(build.state.position.value_or(""));
       const bool keeps_failing = build.failures >= kFailuresToReport;
       all.push_back({.bucket = bucket.name,
                      .index = index.name,
                      .ready = build.is_ready,
-                     .share_done = build.is_ready ? 1 : std::ldexp(static_cast<double>(walked), -64),
+                     .share_done = build.is_ready ? 1 : build.share_walked(),
                      .keys = build.counts().keys,
                      .skipped = build.counts().skipped,
                      .skipped_example = skipped_example(build.counts(), ring.security.is_on()),

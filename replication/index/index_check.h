@@ -22,7 +22,7 @@ namespace ringkv {
 
 struct IndexProgress;
 
-class IndexCheck final : public ProtocolCore {
+class IndexCheck final : public ProtocolCore, public Task {
  public:
   // The references outlive the check.
   struct Parts {
@@ -36,10 +36,12 @@ class IndexCheck final : public ProtocolCore {
 
   // Begins a whole check, after the one that is under way. Returns false if there is no index.
   bool run();
+  // Ends that check, unless something else needs it too.
+  void cancel_run();
   bool is_done() const { return state_.walk == CheckWalk::kNone && awaited_ == 0 && builds_.is_idle(); }
   bool can_step() const { return !is_stopped_ && parts_.puts_refused.empty(); }
   uint64_t corrections() const { return corrections_; }
-  // No further step begins.
+  // The steps under way are not finished.
   void stop();
 
   void on_batch_closed(Commit& commit);
@@ -49,8 +51,14 @@ class IndexCheck final : public ProtocolCore {
   std::span<const std::string> added_under_way() const;
 
   void tick(Moment moment, MessageOutbox& outbox) override;
-  Time tick_due_at() const override;
   void set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) override;
+
+  // This task is the check. The builds are another one.
+  Urgency urgency() const override { return is_repairing_ ? Urgency::kNeeded : Urgency::kCanWait; }
+  Time step_due_at() const override;
+  void step(Moment moment, MessageOutbox& outbox) override;
+  std::vector<TaskProgress> describe() const override;
+  Task& builds() { return builds_; }
 
   // Returns nullptr if the ring has no index with this id.
   const IndexDescription* find(uint64_t index) const;
@@ -65,7 +73,6 @@ class IndexCheck final : public ProtocolCore {
   void save();
   void delay_changes(Commit& commit);
   void reclaim_dropped(MessageOutbox& outbox);
-  void begin_step(MessageOutbox& outbox);
   void on_step(CheckFindings findings, Moment moment);
 
   const Parts parts_;
@@ -77,6 +84,9 @@ class IndexCheck final : public ProtocolCore {
   BatchNumber awaited_ = 0;             // The next step waits for this batch.
   bool is_stepping_ = false;
   bool is_stopped_ = false;
+  bool is_repairing_ = false;              // The present walk follows damage.
+  bool is_only_for_run_ = false;           // Nothing but run() has asked for the check under way.
+  uint64_t records_walked_ = 0;            // by the present walk, in this boot
   Time paused_until_;                      // after a failed read
   uint64_t restarts_ = 0;                  // A step is void if this has grown meanwhile.
   std::shared_ptr<IndexBatch> under_way_;  // It belongs to the commit thread until the commit.

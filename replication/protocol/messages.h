@@ -120,6 +120,22 @@ struct ReplicaPut {
   std::shared_ptr<const Floor> floor;
 };
 
+// To the own replica: merge the records that anti-entropy has brought in one slice. One ReplicaPutAck follows
+// the commit of the last one, with the first failure if there was any.
+struct SlicePut {
+  struct Entry {
+    Place place;
+    std::string key;
+    SharedBytes record;
+    Conflict conflict = Conflict::kSiblings;
+    std::shared_ptr<const Floor> floor;  // as in ReplicaPut
+  };
+
+  RequestNumber request = 0;
+  std::vector<Entry> entries;  // at least one
+  Time deadline;
+};
+
 struct ReplicaPutAck {
   RequestNumber request = 0;
   NodeId replica;
@@ -315,6 +331,9 @@ struct RoundDigests {
   // These two are set only in a ring with several sites (replication/convergence/site_refill.h).
   std::vector<Partition> filled = {};  // the incomplete partitions whose data the source has, in order
   uint64_t fill_progress = 0;          // It grows while the source gets the data that it lacks.
+  // These two are explained in replication/convergence/hints_first.h.
+  bool has_hints = false;
+  bool awaits_hints = false;
 };
 
 struct RoundOpen {
@@ -487,7 +506,7 @@ struct MessageKinds {
                    SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
                    RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
                    RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply,
-                   IndexRead, IndexReadReply, DiskJob>;
+                   IndexRead, IndexReadReply, DiskJob, SlicePut>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

@@ -95,7 +95,44 @@ void Replica::on(StampPut&& put, Moment moment, MessageOutbox& outbox) {
 void Replica::on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox) {
   if (from != settings_.self) put.place = place_of(settings_.placement, put.bucket, put.key);
   store_.prefetch(put.place);
-  Change change(std::in_place_type<Merge>, from, std::move(put));
+  take_merge(Change(std::in_place_type<Merge>, from, std::move(put)), moment, outbox);
+}
+
+void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
+  const bool is_new = slices_.emplace(slice.request, SliceUnderWay{slice.entries.size()}).second;
+  CHECK(is_new && !slice.entries.empty());
+  for (SlicePut::Entry& entry : slice.entries) {
+    if (planted(Plant::kSliceIgnoresFloor)) entry.floor = nullptr;
+    store_.prefetch(entry.place);
+    Change change(std::in_place_type<Merge>, settings_.self,
+                  ReplicaPut{.request = slice.request,
+                             .place = std::move(entry.place),
+                             .key = std::move(entry.key),
+                             .record = std::move(entry.record),
+                             .conflict = entry.conflict,
+                             .source = planted(Plant::kSliceKeepsVotes) ? Source::kPut : Source::kAntiEntropy,
+                             .sync = false,
+                             .deadline = slice.deadline,
+                             .floor = std::move(entry.floor)});
+    std::get<Merge>(change).in_slice = true;
+    take_merge(std::move(change), moment, outbox);
+  }
+}
+
+// What the slice has changed, or has found here already, may still be on its way to the disk.
+void Replica::end_in_slice(const Merge& merge, Status status, MessageOutbox& outbox) {
+  const auto at = slices_.find(merge.put.request);
+  CHECK(at != slices_.end());
+  SliceUnderWay& slice = at->second;
+  if (slice.status.ok()) slice.status = std::move(status);
+  --slice.merges_left;
+  if (slice.merges_left == 0 || planted(Plant::kSliceAckedEarly))
+    answer(settings_.self, store_.last_staged(), ReplicaPutAck{at->first, settings_.self, slice.status, {}},
+           outbox);
+  if (slice.merges_left == 0) slices_.erase(at);
+}
+
+void Replica::take_merge(Change&& change, Moment moment, MessageOutbox& outbox) {
   Merge& merge = std::get<Merge>(change);
   Status status = check_key(merge.put.key);
   if (status.ok()) status = check_owned(merge.put.place, merge.put.key);
@@ -552,6 +589,7 @@ void Replica::stage(const Merge& merge, EncodedRecord record, const RecordHead& 
   }
   if (merge.put.sync) store_.require_sync();
   outbox.staged();
+  if (merge.in_slice) return end_in_slice(merge, {}, outbox);
   if (merge.put.request != 0) {
     outbox.send(merge.from, ReplicaPutAck{merge.put.request, settings_.self, {}, {}});
   }
@@ -605,6 +643,7 @@ void Replica::erase(const Place& place, const RecordHead& newest, const CausalCo
 // isn't the key's alone.
 void Replica::acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox) {
   const ReplicaPut& put = merge.put;
+  if (merge.in_slice) return end_in_slice(merge, {}, outbox);
   if (put.request == 0) return;
   const BatchNumber pending = merge.under_floor ? store_.last_staged() : store_.pending(put.place);
   ReplicaPutAck ack{put.request, settings_.self, {}, {}};
@@ -631,6 +670,7 @@ void Replica::refuse(const StampPut& put, Status status, MessageOutbox& outbox) 
 }
 
 void Replica::refuse(const Merge& merge, Status status, MessageOutbox& outbox) {
+  if (merge.in_slice) return end_in_slice(merge, named(merge.put.key, std::move(status)), outbox);
   if (merge.put.request == 0) return;
   outbox.send(merge.from,
               ReplicaPutAck{merge.put.request, settings_.self, named(merge.put.key, std::move(status)), {}});

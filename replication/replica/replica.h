@@ -69,6 +69,7 @@ class Replica final : public OwnReplica {
 
   void on(StampPut&& put, Moment moment, MessageOutbox& outbox) override;
   void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
+  void on(SlicePut slice, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox);
   void on(EraseRecord erase, Moment moment, MessageOutbox& outbox);
@@ -101,6 +102,11 @@ class Replica final : public OwnReplica {
     bool as_it_came = true;    // its context is the one in its bytes
     bool onto_bare = false;    // of the key nothing is held here but a context
     bool under_floor = false;  // some of it is known here by the floor alone
+    bool in_slice = false;     // Its request number is that of a SlicePut.
+  };
+  struct SliceUnderWay {
+    size_t merges_left = 0;
+    Status status = {};
   };
   using Change = std::variant<StampPut, Merge, EraseRecord, KeyStep>;
   // Changes that wait for the first of them, which waits for the disk or for a commit.
@@ -169,6 +175,7 @@ class Replica final : public OwnReplica {
   static bool needs_values(const StampPut& put, const RecordHead& newest);
   static bool needs_values(const Merge& merge, const RecordHead& newest);
 
+  void take_merge(Change&& change, Moment moment, MessageOutbox& outbox);
   void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox);
   enum class Step : uint8_t { kDone, kWaits };
   // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
@@ -221,6 +228,7 @@ class Replica final : public OwnReplica {
   bool tells_nothing(Merge& merge, const RecordHead& newest) const;
   bool is_under_floor(Partition partition, const RecordHead& head) const;
   void acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox);
+  void end_in_slice(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const StampPut& put, Status status, MessageOutbox& outbox);
   void refuse(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox);
@@ -266,6 +274,7 @@ class Replica final : public OwnReplica {
 
   std::unordered_map<KeyIdentity, Latch> latches_;
   size_t latched_bytes_ = 0;
+  std::unordered_map<RequestNumber, SliceUnderWay> slices_;
   Statistics statistics_;
   std::unordered_map<uint64_t, Read> reads_;  // by ticket
   std::unordered_map<uint64_t, Scan> scans_;  // by ticket

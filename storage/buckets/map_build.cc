@@ -19,9 +19,9 @@ MapBuild::MapBuild(std::unique_ptr<Engine> pin, const std::vector<Partition>& pa
       tally_(ring_partitions) {}
 
 Status MapBuild::step() {
-  size_t records = 0;
-  size_t bytes = 0;
-  const auto has_room = [&] { return records < kRecordsOfMapStep && bytes < kBytesOfMapStep; };
+  records_ = 0;
+  bytes_ = 0;
+  const auto has_room = [this] { return records_ < kRecordsOfMapStep && bytes_ < kBytesOfMapStep; };
   while (!is_done() && has_room()) {
     const Partition partition = present_partition();
     const std::unique_ptr<Cursor> cursor = pin_->seek(
@@ -29,8 +29,8 @@ Status MapBuild::step() {
         end_storage_key(partition, ring_partitions_));
     for (; cursor->valid() && has_room(); cursor->next()) {
       tally_.add_stored(cursor->key(), cursor->value());
-      ++records;
-      bytes += cursor->key().size() + cursor->value().size();
+      ++records_;
+      bytes_ += cursor->key().size() + cursor->value().size();
     }
     if (cursor->valid()) {
       position_ = cursor->key();
@@ -40,7 +40,7 @@ Status MapBuild::step() {
     finished_.emplace_back(partition, std::exchange(tally_, PartitionTally(ring_partitions_)));
     left_.pop_front();
     position_.clear();
-    records += kRecordsOfSeek;
+    records_ += kRecordsOfSeek;
   }
   return {};
 }

@@ -23,6 +23,9 @@ class MapBuild {
   Status step();
   Finished take_finished() { return std::exchange(finished_, {}); }
 
+  size_t records_of_step() const { return records_; }
+  size_t bytes_of_step() const { return bytes_; }
+
   bool is_done() const { return left_.empty(); }
   Partition present_partition() const { return left_.front(); }
 
@@ -33,6 +36,8 @@ class MapBuild {
   std::string position_;  // The first of those goes on at this key. It is empty at the partition's start.
   PartitionTally tally_;
   Finished finished_;
+  size_t records_ = 0;
+  size_t bytes_ = 0;
 };
 
 }  // namespace ringkv

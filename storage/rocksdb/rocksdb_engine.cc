@@ -200,6 +200,8 @@ class RocksdbEngine final : public Engine {
     }
     open_.database->GetIntProperty(handle(Family::kIndexes), Properties::kLiveSstFilesSize,
                                    &figures["index_table_bytes"]);
+    open_.database->GetIntProperty(handle(Family::kHints), Properties::kLiveSstFilesSize,
+                                   &figures["hint_table_bytes"]);
     for (const auto& [name, property] : kWholeDatabase) {
       open_.database->GetIntProperty(property, &figures[name]);
     }

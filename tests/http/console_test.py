@@ -220,6 +220,19 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(browser.texts("#ring-overlay text"), ["4,096", "partitions"])
         self.assertEqual(browser.errors(), [])
 
+    def test_paused_background_work_is_listed(self):
+        self.open()
+        self.addCleanup(self.node.kvctl, "tasks", "resume")
+        self.node.kvctl("tasks", "pause")
+        self.node.kvctl("bucket", "create", "held")
+        self.node.kvctl("bucket", "drop", "held", "--yes", "--timeout", "1s")
+        browser.wait_for_text("#tasks tbody", "erasure")
+        browser.wait_for_text("#tasks", "Work that can wait is paused")
+        browser.screenshot("tasks")
+        self.node.kvctl("tasks", "resume")
+        browser.wait_for_text("#tasks", "No scrub, index build or erasure is under way")
+        self.assertEqual(browser.errors(), [])
+
 
 @unittest.skipUnless(LONG, "only with --long")
 class RealSites(unittest.TestCase):

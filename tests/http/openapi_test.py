@@ -224,6 +224,11 @@ class Answers(unittest.TestCase):
         self.check(200, "PATCH", "/v1/sites/default", json={"name": "eu"})
         for work in ("repair", "scrub", "purge"):
             self.check(200, "POST", f"/v1/{work}", json={"node": "n2"})
+        self.check(200, "POST", "/v1/tasks/pause", json={})
+        self.check(201, "POST", "/v1/buckets", json={"name": "held"})
+        self.check(200, "DELETE", "/v1/buckets/held")
+        self.assertTrue(any(member["tasks"] for member in self.check(200, "GET", "/v1/tasks").json["members"]))
+        self.check(200, "POST", "/v1/tasks/resume", json={})
         self.check(200, "PUT", "/v1/throttle", json={"rate": "auto"})
         self.check(200, "PUT", "/v1/throttle", json={"rate": "1KiB"})  # The join then stays under way.
         load(self.node, ((f"k{i}", "v" * 10_000) for i in range(300)))

@@ -16,10 +16,10 @@ class CatchUp : public testing::Test {
   static constexpr Duration kRequestPause = std::chrono::milliseconds(20);
 
   // n3 is down while all keys are written, and starts again under a light load.
-  void miss_writes() {
+  void miss_writes(int keys = kKeys) {
     ring_.found();
     ring_.node(3).kill();
-    for (int number = 0; number < kKeys; ++number) {
+    for (int number = 0; number < keys; ++number) {
       const ClientPut put{.key = cat("key ", number), .change = PutValue{std::string(kValueBytes, 'v')}};
       ASSERT_TRUE(ring_.ask(client_, put).status.ok());
     }
@@ -49,9 +49,11 @@ class CatchUp : public testing::Test {
 
 TEST_F(CatchUp, HintsArriveNoFasterThanThePace) {
   miss_writes();
-  // Hints get three quarters of the pace. A window also allows for one tick and one burst of 10 ms each.
+  // Hints get the whole pace while anti-entropy waits. A window also allows for one tick and one burst of 10
+  // ms each.
   constexpr Duration kWindow = std::chrono::milliseconds(100);
-  constexpr uint64_t kHintsPerWindow = TransferPace::kLeast * 3 / 4 / kValueBytes * 120 / 1000;
+  constexpr uint64_t kHintsPerWindow =
+      TransferPace::kLeast / (kValueBytes + kTransferCostOfRecord) * 120 / 1000;
   for (int window = 0; window < 200 && hints_delivered() < 200; ++window) {
     const uint64_t before = hints_delivered();
     pass_under_load(kWindow);
@@ -69,6 +71,45 @@ TEST_F(CatchUp, HintsAndAntiEntropyShareThePaceAndBringEverything) {
   pass_under_load(std::chrono::seconds(5));
   EXPECT_EQ(keys_at_n3(), uint64_t{kKeys});
   EXPECT_EQ(ring_.node(1).life()->hints().total().hints, 0U);
+}
+
+TEST_F(CatchUp, SendsEachMissedWriteOnce) {
+  miss_writes(400);
+  pass_under_load(std::chrono::seconds(5));
+  EXPECT_EQ(keys_at_n3(), 400U);
+  EXPECT_EQ(hints_delivered(), 400U);
+  const ConvergenceStatistics& statistics = ring_.node(3).life()->convergence().statistics();
+  EXPECT_EQ(statistics.keys_received, 0U);
+  EXPECT_GE(statistics.rounds, 2U) << "the pulls go on as soon as the hints have arrived";
+}
+
+TEST_F(CatchUp, GetsAskTheOtherOwnersWhileHintsArrive) {
+  miss_writes(400);
+  ring_.node(1).delay_disk(Lane::kRead, std::chrono::seconds(1));
+  ring_.node(2).delay_disk(Lane::kRead, std::chrono::seconds(1));
+  ASSERT_TRUE(ring_.pass_until([this] {
+    return ring_.node(3).serving() && !ring_.node(3).life()->coordinator().environment().catching_up.empty();
+  }));
+  int answers = 0;
+  for (int number = 0; number < 20; ++number) {
+    ring_.node(3).submit_as(this_process(), {ClientGet{.key = cat("key ", number)}, std::chrono::seconds(30)},
+                            [&answers](const ClientReply& reply) {
+                              EXPECT_TRUE(std::get<GetResult>(reply.body).found());
+                              ++answers;
+                            });
+  }
+  ASSERT_TRUE(ring_.pass_until([&answers] { return answers == 20; }));
+  Metrics metrics;
+  ring_.node(3).life()->coordinator().statistics().add_to(metrics);
+  EXPECT_EQ(metrics.statistics().at("get.read_repairs"), 0);
+}
+
+TEST_F(CatchUp, DoesNotWaitForHintsThatAreStuck) {
+  miss_writes(400);
+  ring_.node(1).delay_disk(Lane::kRead, std::chrono::minutes(5));
+  ring_.pass(std::chrono::seconds(8));
+  EXPECT_LT(keys_at_n3(), 400U);
+  EXPECT_TRUE(ring_.pass_until([this] { return keys_at_n3() == 400; }, std::chrono::seconds(30)));
 }
 
 TEST_F(CatchUp, TheLogSaysOnceThatTheHintBudgetIsFullAndOnceThatTheHintsHaveDrained) {

@@ -273,7 +273,11 @@ TEST(Flags, WorkTakesAsLongAsItTakes) {
   EXPECT_EQ(parse({"repair", "--timeout", "1h"}).target().timeout, kRequestTimeoutDefault);
   EXPECT_EQ(parse({"purge", "--timeout", "1s"}).verb<PurgeVerb>().timeout, std::chrono::seconds(1));
   EXPECT_EQ(parse({"purge", "--timeout", "1s"}).target().timeout, std::chrono::seconds(1));
-  EXPECT_EQ(parse({"scrub"}).verb<ScrubVerb>().timeout, std::chrono::minutes(10));
+  EXPECT_EQ(parse({"scrub"}).verb<ScrubVerb>().timeout, std::nullopt);
+  EXPECT_EQ(parse({"scrub", "--timeout", "1h"}).verb<ScrubVerb>().timeout, std::chrono::hours(1));
+  EXPECT_TRUE(parse({"tasks", "--all"}).verb<TasksVerb>().all);
+  EXPECT_TRUE(parse({"tasks", "pause"}).verb<PauseTasksVerb>().pause);
+  EXPECT_FALSE(parse({"tasks", "resume"}).verb<PauseTasksVerb>().pause);
   EXPECT_EQ(parse({"hints", "--timeout", "1s"}).target().timeout, std::chrono::seconds(1));
   EXPECT_EQ(parse({"lag"}).exit_code(), -1);
   EXPECT_EQ(parse({"transfers"}).exit_code(), -1);

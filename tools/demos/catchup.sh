@@ -4,6 +4,7 @@
 # catches up. It prints the ratio of the two; the target is 3 or less. A run takes two to five minutes.
 #
 # Usage: tools/demo catchup [FREEZE-SECONDS [VALUE-BYTES [HINT-BUDGET [LIGHT-RATE]]]]
+#        tools/demo catchup table [RUNS]     the tail beside a backup, a catch-up and a join (tools/lib/tail_table.sh)
 # The defaults are 30 1000 32MiB 1000. RINGKV_BIN names a folder of binaries to measure instead of building them.
 set -euo pipefail
 shopt -s inherit_errexit
@@ -11,6 +12,8 @@ cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 . tools/lib/measure.sh
 
+table_runs=''
+[ "${1:-}" != table ] || { table_runs=${2:-3}; set --; }
 freeze=${1:-30} value_bytes=${2:-1000} budget=${3:-32MiB} rate=${4:-1000}
 keys=${RINGKV_DEMO_KEYS:-200000}
 seconds=${RINGKV_DEMO_SECONDS:-15} # of each measurement
@@ -22,6 +25,12 @@ trap 'cluster destroy; rm -rf "$scratch"' EXIT
 
 bench() { "$bin/kvbench" --json --keys "$keys" --value-size "$value_bytes" "$@"; }
 light_load() { bench --no-load --workload mixed --connections 4 --depth 16 --rate "$rate" --duration "$seconds"; }
+
+if [ -n "$table_runs" ]; then
+  . tools/lib/tail_table.sh
+  tail_table "$table_runs"
+  claims_end
+fi
 
 cluster up --nodes 3 --base-port "${RINGKV_DEMO_PORT:-28700}" -- --hint-budget "$budget" 2>/dev/null
 eval "$(cluster env)"

@@ -1,6 +1,6 @@
 #include <algorithm>
 #include <chrono>
-#include <thread>
+#include <optional>
 
 #include "ringkv/json.h"
 #include "ringkv/text.h"
@@ -8,13 +8,12 @@
 #include "tools/common/units.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/task_wait.h"
 #include "tools/kvctl/text/plain_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
 namespace {
-
-constexpr std::chrono::milliseconds kDropPollPause{200};
 
 int explain_drop(Session& session, const std::string& name) {
   const Result<std::vector<BucketInfo>> buckets = session.admin().buckets();
@@ -27,16 +26,16 @@ int explain_drop(Session& session, const std::string& name) {
 }
 
 // Returns the last progress, when all members that answer are done or the time is up.
-Result<DropProgress> wait_for_erasure(Session& session, std::chrono::milliseconds timeout) {
-  const auto begun = std::chrono::steady_clock::now();
+Result<DropProgress> wait_for_erasure(Session& session, std::optional<std::chrono::milliseconds> timeout) {
+  warn_of_paused_tasks(session);
+  TaskWait wait(timeout);
   Progress shown("erased");
   while (true) {
     Result<DropProgress> progress = session.admin().drop_progress();
-    const auto waited =
-        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
-    if (!progress.ok() || progress->working.empty() || waited >= timeout) return progress;
+    if (!progress.ok() || progress->working.empty()) return progress;
+    if (wait.is_over(static_cast<double>(progress->erased) + progress->share_done)) return progress;
     shown.update(counted(progress->erased, "record"), progress->share_done);
-    std::this_thread::sleep_for(kDropPollPause);
+    wait.sleep();
   }
 }
 

@@ -6,8 +6,10 @@
 #include "tools/common/units.h"
 #include "tools/kvctl/asked.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/task_wait.h"
 #include "tools/kvctl/text/plain_text.h"
 #include "tools/kvctl/text/summary_text.h"
+#include "tools/kvctl/text/tasks_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
@@ -94,6 +96,27 @@ int run(Session& session, const ThrottleVerb& verb) {
   return kDone;
 }
 
+int run(Session& session, const TasksVerb& verb) {
+  const Result<ClusterStatus> status = session.admin().status();
+  if (!status.ok()) return fail(status.status());
+  const auto asked =
+      ask_each(status->members, [&](const std::string& name) { return session.admin().tasks(name); });
+  const TasksOfAll all = together(asked);
+  const size_t rows_max = verb.all || !is_large_cluster(status->members.size()) ? SIZE_MAX : kSummaryRowsMax;
+  return finish(asked, session.target().json ? to_json(all) + '\n' : tasks_text(all, rows_max));
+}
+
+int run(Session& session, const PauseTasksVerb& verb) {
+  const Status status = verb.pause ? session.admin().pause_tasks() : session.admin().resume_tasks();
+  if (!status.ok()) return fail(status);
+  line_out(session.target().json ? pause_json(verb.pause)
+           : verb.pause
+               ? "background work that can wait is paused for an hour; the pause reaches all members "
+                 "within seconds"
+               : "background work goes on; that reaches all members within seconds");
+  return kDone;
+}
+
 int run(Session& session, const RepairVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
@@ -151,10 +174,19 @@ int run(Session& session, const CompactVerb& verb) {
 int run(Session& session, const ScrubVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
-  Admin patient(session.store(), verb.timeout);
+  warn_of_paused_tasks(session);
   MemberProgress progress("scrub");
+  const auto show = [&progress](const ScrubReport& report) {
+    progress.show(counted(report.records, "record") + ", " +
+                  std::to_string(static_cast<int>(100 * report.share_done.value_or(1))) + "%");
+    return true;
+  };
   const auto asked = ask_each(
-      status->members, [&](const std::string& name) { return patient.scrub(name); }, progress);
+      status->members,
+      [&](const std::string& name) {
+        return session.admin().scrub(name, {verb.timeout, show});
+      },
+      progress);
   const ScrubOfAll all = together(asked);
   const int code = finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
   for (const std::string& problem : all.sum.problems) complain(problem);

@@ -1,9 +1,7 @@
 // index create, index drop and index list.
 #include <algorithm>
-#include <chrono>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -12,13 +10,12 @@
 #include "tools/kvctl/asked.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
+#include "tools/kvctl/task_wait.h"
 #include "tools/kvctl/text/index_text.h"
 #include "tools/kvctl/verbs.h"
 
 namespace ringkv::tools {
 namespace {
-
-constexpr std::chrono::milliseconds kBuildPollPause{200};
 
 // The results have no members yet. Without `bucket`, they are those of all buckets.
 Result<std::vector<IndexOfAll>> defined_indexes(Session& session, const std::optional<std::string>& bucket) {
@@ -55,7 +52,8 @@ struct IndexBuild {
 
 // Returns the last state, when no member that answers is building any more, or the time is up.
 Result<IndexBuild> wait_for_build(Session& session, const CreateIndexVerb& verb) {
-  const auto begun = std::chrono::steady_clock::now();
+  if (!verb.no_wait) warn_of_paused_tasks(session);
+  TaskWait wait(verb.timeout);
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return status.status();
   Progress shown("building");
@@ -74,13 +72,11 @@ Result<IndexBuild> wait_for_build(Session& session, const CreateIndexVerb& verb)
         slowest = std::min(slowest.value_or(1), member.progress.share_done);
       }
     }
-    const auto waited =
-        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begun);
-    if (!slowest || verb.no_wait || waited >= verb.timeout)
+    if (!slowest || verb.no_wait || wait.is_over(*slowest))
       return IndexBuild{std::move(index), std::move(asked)};
     shown.update("ready on " + std::to_string(ready) + " of " + counted(status->members.size(), "member"),
                  slowest);
-    std::this_thread::sleep_for(kBuildPollPause);
+    wait.sleep();
   }
 }
 

@@ -1,4 +1,6 @@
 // kvctl: the command line of a ringkv cluster.
+#include <unistd.h>
+
 #include "tools/common/standard_descriptors.h"
 #include "tools/kvctl/ending_signals.h"
 #include "tools/kvctl/flags/flags.h"
@@ -41,6 +43,13 @@ int report_unconnected(const Verb& verb, const Status& why) {
                                                                            : exit_code;
 }
 
+// A backup often runs on a member's machine, where encoding and compressing would delay that member's
+// requests. Threads that start later inherit the priority. If it can't be lowered, the backup runs as it is.
+void give_way_to_nodes() {
+  constexpr int kBackupNiceness = 10;
+  [[maybe_unused]] const int niceness = ::nice(kBackupNiceness);
+}
+
 template <class OneVerb>
 int run_verb(const Invocation& invocation, const OneVerb& verb) {
   if constexpr (requires { run(invocation.target, verb); }) {
@@ -60,6 +69,7 @@ int run(const Invocation& invocation) {
   const Result<std::optional<ChildProcess>> node =
       target.opens_store ? open_stopped_store(target.login.data_directory) : std::optional<ChildProcess>();
   if (!node.ok()) return report_unconnected(invocation.verb, node.status());
+  if (std::holds_alternative<CreateBackupVerb>(invocation.verb)) give_way_to_nodes();
   return std::visit([&invocation](const auto& verb) { return run_verb(invocation, verb); }, invocation.verb);
 }
 

@@ -34,6 +34,7 @@ void MemberProgress::end() {
 }
 
 void MemberProgress::show(const std::string& done) const {
+  if (!shown_) return;
   std::cerr << kEmptyLine << verb_ << ": " << member_ << ", member " << place_
             << (done.empty() ? "" : ": " + done) << std::flush;
 }

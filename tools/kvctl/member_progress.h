@@ -25,11 +25,12 @@ class MemberProgress {
     size_t of = 0;
   };
   void begin(const std::string& member, Place place);
+  // Only a caller that has given no Look may call this.
+  void show(const std::string& done) const;
   // Leaves an empty line. Before anything else is written to the terminal.
   void end();
 
  private:
-  void show(const std::string& done) const;
   void keep_looking();
   void stop_looking();
 

@@ -85,6 +85,8 @@ int run(Session& session, const HintsVerb& verb);
 int run(Session& session, const LagVerb& verb);
 int run(Session& session, const TransfersVerb& verb);
 int run(Session& session, const ThrottleVerb& verb);
+int run(Session& session, const TasksVerb& verb);
+int run(Session& session, const PauseTasksVerb& verb);
 int run(Session& session, const RepairVerb& verb);
 int run(Session& session, const PurgeVerb& verb);
 int run(Session& session, const CompactVerb& verb);

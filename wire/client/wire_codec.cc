@@ -392,7 +392,14 @@ void fill(const ClientSecurity& security, wire::ClientRequest& request) {
 }
 void fill(const ClientDropBucket& drop, wire::ClientRequest& request) { request.set_drop_bucket(drop.name); }
 void fill(const ClientScrub& scrub, wire::ClientRequest& request) {
-  request.mutable_scrub()->set_node(scrub.node);
+  if (scrub.id == 0) return request.mutable_scrub()->set_node(scrub.node);
+  request.mutable_hints()->set_node(scrub.node);
+  request.mutable_follow_scrub()->set_id(scrub.id);
+  request.mutable_follow_scrub()->set_continues(scrub.continues);
+}
+void fill(const ClientPauseTasks& tasks, wire::ClientRequest& request) {
+  request.mutable_routing();
+  request.set_pause_tasks(tasks.pause);
 }
 void fill(const ClientPartitionSizes& sizes, wire::ClientRequest& request) {
   request.mutable_partition_sizes()->set_node(sizes.node);
@@ -563,6 +570,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_plan_with_sites()) return body_from(request.plan_with_sites());
   if (request.has_rename_site())
     return Body(ClientRenameSite{request.rename_site().name(), request.rename_site().new_name()});
+  if (request.has_pause_tasks()) return Body(ClientPauseTasks{request.pause_tasks()});
   if (request.has_cut()) return body_from(request.cut());
   if (request.has_routing())
     return Body(ClientRouting{request.routing().site(), request.routing().site_name()});
@@ -570,6 +578,9 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (request.has_survey()) return Body(body_from(request.survey(), request.hints().node()));
   if (request.has_hot_keys()) return Body(body_from(request.hot_keys(), request.hints().node()));
   if (request.has_slow_requests()) return Body(body_from(request.slow_requests(), request.hints().node()));
+  if (request.has_follow_scrub())
+    return Body(
+        ClientScrub{request.hints().node(), request.follow_scrub().id(), request.follow_scrub().continues()});
   if (request.history()) return Body(ClientHistory{request.hints().node()});
   if (request.has_hints()) return Body(ClientHints{request.hints().node()});
   if (request.has_lag()) return Body(ClientLag{request.lag().node()});

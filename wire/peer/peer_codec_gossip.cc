@@ -124,6 +124,8 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_last_backup_attempt_ms(state.backups.attempt_ms);
   body.set_transfer_limit(state.transfer_limit);
   body.set_transfer_limit_set_at(state.transfer_limit_set_at);
+  body.set_tasks_paused_until(state.tasks_paused_until);
+  body.set_tasks_pause_set_at(state.tasks_pause_set_at);
   body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
   body.set_release(state.release);
@@ -184,6 +186,8 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
                    body.last_backup_attempt_ms()};
   state.transfer_limit = body.transfer_limit();
   state.transfer_limit_set_at = body.transfer_limit_set_at();
+  state.tasks_paused_until = body.tasks_paused_until();
+  state.tasks_pause_set_at = body.tasks_pause_set_at();
   state.forgetful = body.forgetful();
   if (in.count(body.given_up_size(), kGivenUpMax, "given up members")) {
     for (const uint64_t node : body.given_up()) state.given_up.push_back({node});

@@ -190,6 +190,8 @@ void fill(const RoundDigests& digests, peer_wire::RoundDigests& body) {
   body.mutable_incomplete()->Add(digests.incomplete.begin(), digests.incomplete.end());
   body.mutable_filled()->Add(digests.filled.begin(), digests.filled.end());
   body.set_fill_progress(digests.fill_progress);
+  body.set_has_hints(digests.has_hints);
+  body.set_awaits_hints(digests.awaits_hints);
 }
 
 Status append_values(const RoundDigests& digests, WireCodec&, std::string& out) {
@@ -213,6 +215,8 @@ RoundDigests from_body(const peer_wire::RoundDigests& body, PeerIncoming& in) {
   digests.incomplete = partitions_from(body.incomplete(), in);
   digests.filled = partitions_from(body.filled(), in);
   digests.fill_progress = body.fill_progress();
+  digests.has_hints = body.has_hints();
+  digests.awaits_hints = body.awaits_hints();
   ByteReader reader(in.peek_values());
   digests.lives = unpack_context(reader);
   const size_t count = bounded_count(reader, 16, kPartitionsMax);

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "client/api/admin/drop_progress.h"
 #include "client/api/admin/plan_sizes.h"
+#include "client/api/admin/scrub_follower.h"
 #include "client/api/calls/reply_result.h"
 
 namespace ringkv {
@@ -25,6 +26,17 @@ Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> S
   if (!report.ok()) return report.status();
   if (!((*report).*part)) return corruption("the node's answer lacks the report that was asked for");
   return *((*report).*part);
+}
+
+// It is never zero, which is nobody's id.
+uint64_t random_request_id() {
+  std::random_device random;
+  return uint64_t{random()} << 32 | random() | 1;
+}
+
+Status status_of_pause(ClientReply reply) {
+  if (!is_from_older_release(reply)) return std::move(reply.status);
+  return forbidden("the node runs a release before 0.6.0, which can't pause its tasks; ask an upgraded node");
 }
 
 // The node refuses zero with the allowed range.
@@ -254,6 +266,31 @@ Result<ScrubReport> Admin::scrub(std::string_view node) {
   return result_from<ScrubReport>(ask({ClientScrub{std::string(node)}, {}}));
 }
 
+Result<ScrubReport> Admin::scrub(std::string_view node, const ScrubOptions& options) {
+  const auto begun = std::chrono::steady_clock::now();
+  const auto passed = [begun] {
+    return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - begun);
+  };
+  std::optional<Duration> timeout;
+  if (options.timeout) timeout = std::min<std::chrono::milliseconds>(*options.timeout, std::chrono::years(1));
+  ScrubFollower follower(std::string(node), random_request_id(), timeout);
+  while (true) {
+    ClientReply reply = await_reply(
+        store_, [&](auto done) { store_.submit(follower.next_request(passed()), std::move(done)); });
+    if (std::optional<ClientReply> last = follower.on_reply(std::move(reply), passed()))
+      return result_from<ScrubReport>(*std::move(last));
+    if (follower.progress().share_done && options.on_progress && !options.on_progress(follower.progress()))
+      return unavailable("the caller has ended the scrub");
+  }
+}
+
+Result<TaskReport> Admin::tasks(std::string_view node) {
+  return tasks_from(ask({ClientTransfers{std::string(node)}, {}}));
+}
+
+Status Admin::pause_tasks() { return status_of_pause(ask({ClientPauseTasks{true}, {}})); }
+Status Admin::resume_tasks() { return status_of_pause(ask({ClientPauseTasks{false}, {}})); }
+
 Result<std::vector<PartitionSize>> Admin::partition_sizes(std::string_view node) {
   return result_from<std::vector<PartitionSize>>(ask({ClientPartitionSizes{std::string(node)}, {}}));
 }
@@ -276,9 +313,7 @@ PlanReport Admin::counted(PlanOutline outline) {
 }
 
 Result<uint64_t> Admin::commit_plan(uint64_t from_epoch) {
-  std::random_device random;
-  const uint64_t commit_id = uint64_t{random()} << 32 | random() | 1;  // 0 is nobody's
-  const Status status = ask({ClientCommitPlan{from_epoch, commit_id}, {}}).status;
+  const Status status = ask({ClientCommitPlan{from_epoch, random_request_id()}, {}}).status;
   if (!status.ok()) return status;
   return from_epoch + 1;
 }

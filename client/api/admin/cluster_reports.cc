@@ -63,6 +63,13 @@ TransfersOfAll together(const Asked<TransferReport>& asked) {
   return all;
 }
 
+TasksOfAll together(const Asked<TaskReport>& asked) {
+  TasksOfAll all;
+  for (const auto& answer : asked.answers) all.members.push_back({answer.member, answer.report});
+  all.unknown = names_of(asked.unanswered);
+  return all;
+}
+
 LagOfAll together(const Asked<std::vector<LagInfo>>& lags, const Asked<std::vector<HintInfo>>& hints) {
   LagOfAll all;
   for (const auto& answer : lags.answers) {

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kAskAgainAfter{50};
 constexpr std::chrono::milliseconds kCompareAgainAfter{250};
+constexpr std::chrono::milliseconds kAskAgainAfterMax{1000};
 constexpr std::chrono::milliseconds kOneRequestMin{100};
 
 template <class Report>
@@ -54,7 +55,10 @@ class ClusterWait {
       if (options_.on_missing) options_.on_missing(*missing);
       if (time_left() <= again_after)  // a check that is cut short would name nothing better
         return unavailable(cat("not ", state, " within ", text_of(options_.timeout), ": ", *missing));
-      std::this_thread::sleep_for(again_after);
+      // Each question costs the node a look at the whole ring, so a long wait asks less often.
+      const auto pause =
+          std::min({(options_.timeout - time_left()) / 10, kAskAgainAfterMax, time_left() / 2});
+      std::this_thread::sleep_for(std::max(pause, again_after));
     }
   }
 

@@ -7,6 +7,7 @@
 
 #include "base/requests/report_fields.h"
 #include "client/api/json/json_document.h"
+#include "ringkv/admin_input.h"
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "util/utf8.h"
@@ -126,6 +127,10 @@ std::string throttle_json(uint64_t bytes_per_second) {
   return one_line({{"throttle", value_json(bytes_per_second, Form::kAutoIfZero, Shown::kAlways)}});
 }
 
+std::string pause_json(bool is_paused) {
+  return one_line({{"paused_seconds", is_paused ? std::chrono::seconds(kTaskPause).count() : 0}});
+}
+
 std::string to_json(const DropProgress& progress) {
   return one_line({{"erased", progress.erased},
                    {"share_done", progress.share_done},
@@ -161,6 +166,16 @@ std::string to_json(const SlowRequestsOfAll& slow) {
                    {"clients", value_json(slow.clients)},
                    {"buckets", value_json(slow.buckets)},
                    {"unknown", slow.unknown}});
+}
+
+std::string to_json(const TasksOfAll& tasks) {
+  Json members = Json::array();
+  for (const TasksOfAll::Member& member : tasks.members) {
+    Json& json = members.emplace_back(Json::object());
+    json["name"] = member.name;
+    json.update(report_json(member.report));
+  }
+  return one_line({{"members", std::move(members)}, {"unknown", tasks.unknown}});
 }
 
 std::string to_json(const TransfersOfAll& transfers) {

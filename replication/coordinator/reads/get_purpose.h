@@ -20,6 +20,7 @@ struct ForClient {
   std::string seen = {};  // ClientGet::seen, shortened
   bool wants_confirmation = false;
   bool is_for_watch = false;
+  bool reads_own_copy = false;
   uint64_t shared_read = 0;  // the read's number in SharedGets, if several gets may wait for it
 };
 

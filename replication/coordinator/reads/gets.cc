@@ -104,7 +104,28 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
       2 * std::max(view.longest_round_trip(plan.owners), view.longest_round_trip(plan.other_list));
   const auto self = std::find(plan.owners.begin(), plan.owners.end(), view.self());
   if (self != plan.owners.end()) std::rotate(plan.owners.begin(), self, self + 1);
+  const bool meets_every_write = plan.read_quorum + std::min(scope.default_w(*bucket), owners) > owners ||
+                                 (scope.default_w(*bucket) == 0 && !is_below_majority);
+  if (!environment_.catching_up.empty() && client != nullptr && plan.other_list.empty()) {
+    const bool is_shared = question.shared_read() != 0;
+    put_catching_up_last(plan, meets_every_write && !client->reads_own_copy && !is_shared);
+  }
   return plan;
+}
+
+// A get that meets a missed write waits for the owners' floors and then for its repair, which takes up to
+// four syncs in a row. Going to a far owner instead would take longer still.
+void Gets::put_catching_up_last(GetRequest::Plan& plan, bool includes_self) const {
+  const RingView& view = environment_.view;
+  const std::vector<NodeId>& behind = environment_.catching_up;
+  const auto is_preferred = [&](NodeId owner) {
+    if (owner == view.self() && !includes_self) return true;
+    return view.is_reachable(owner) && view.is_in_own_site(owner) && !view.is_far(owner) &&
+           std::find(behind.begin(), behind.end(), owner) == behind.end();
+  };
+  const auto preferred = std::count_if(plan.owners.begin(), plan.owners.end(), is_preferred);
+  if (preferred >= std::max(plan.read_quorum, plan.holders) && !planted(Plant::kReadCatchingUpOwner))
+    std::stable_partition(plan.owners.begin(), plan.owners.end(), is_preferred);
 }
 
 // This node's own copy is always read, so it counts for neither the average nor the bound.

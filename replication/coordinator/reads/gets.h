@@ -87,6 +87,7 @@ class Gets {
   Result<GetRequest::Plan> plan(const GetRequest::Question& question, Time now) const;
   void put_loaded_last(std::vector<NodeId>& owners, Time now) const;
   void put_stalled_last(std::vector<NodeId>& owners, Time now) const;
+  void put_catching_up_last(GetRequest::Plan& plan, bool includes_self) const;
   void put_nearest_first(std::vector<NodeId>& owners) const;
   void plan_other_list(const GetRequest::Question& question, RequestScope scope,
                        const BucketDescription& bucket, GetRequest::Plan& plan) const;

@@ -31,7 +31,7 @@ class MapBuilds : public testing::Test {
   bool begin_step() {
     now_ += std::chrono::seconds(10);
     MessageOutbox outbox;
-    builder_->tick({now_}, outbox);
+    if (now_ >= builder_->step_due_at()) builder_->step({now_}, outbox);
     if (outbox.envelopes().empty()) return false;
     job_ = std::get<DiskJob>(outbox.envelopes().front().message);
     return true;
@@ -71,7 +71,7 @@ TEST_F(MapBuilds, ReplaceWalksByPositions) {
   EXPECT_EQ(map().table().unbuilt(), 0U);
   EXPECT_EQ(ranges_of("").size(), 40U);
   EXPECT_TRUE(ranges_of("other").empty());
-  EXPECT_EQ(builder_->tick_due_at(), Time::max());
+  EXPECT_EQ(builder_->step_due_at(), Time::max());
 }
 
 TEST_F(MapBuilds, ReplayTheCommitsSinceTheirPin) {

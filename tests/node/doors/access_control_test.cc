@@ -84,6 +84,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientCancelPlan{}, kAdminRole},
           {ClientRenameSite{}, kAdminRole},
           {ClientThrottle{}, kAdminRole},
+          {ClientPauseTasks{}, kAdminRole},
           {ClientForceRing{}, kAdminRole},
           {security(SecurityAction::kWhoAmI), kEveryRole},
           {security(SecurityAction::kTlsCa), kEveryRole},
@@ -118,13 +119,15 @@ std::map<std::string, RoleSet> roles_by_route() {
                 "POST /v1/batch", "POST /v1/atomic", "POST /v1/watch-group", "GET /v1/groups"});
   add({"write", "write:b", "write:other", "write:*", "admin"},
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}", "POST /v1/update"});
-  add(kMonitorRoles, {"GET /metrics", "GET /v1/status", "GET /v1/ring", "GET /v1/hints", "GET /v1/lag",
-                      "GET /v1/transfers", "GET /v1/stats", "GET /v1/history", "GET /v1/plan",
-                      "GET /v1/buckets", "GET /v1/sites", "GET /v1/usage", "GET /v1/nodes/{name}"});
+  add(kMonitorRoles,
+      {"GET /metrics", "GET /v1/status", "GET /v1/ring", "GET /v1/hints", "GET /v1/lag", "GET /v1/transfers",
+       "GET /v1/tasks", "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets",
+       "GET /v1/sites", "GET /v1/usage", "GET /v1/nodes/{name}"});
   add(kEveryRole, {"GET /v1/whoami", "GET /v1/slow"});
   add(kAdminRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
-                   "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/repair", "POST /v1/scrub",
-                   "POST /v1/purge", "PATCH /v1/sites/{name}", "DELETE /v1/buckets/{name}"});
+                   "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/tasks/pause",
+                   "POST /v1/tasks/resume", "POST /v1/repair", "POST /v1/scrub", "POST /v1/purge",
+                   "PATCH /v1/sites/{name}", "DELETE /v1/buckets/{name}"});
   return table;
 }
 

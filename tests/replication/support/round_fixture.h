@@ -223,7 +223,10 @@ class RoundFixture {
     for (const auto& node : nodes) tick(*node);
   }
   void tick(Node& node) {
-    if (node.up()) act(node, [&](auto& outbox) { node.convergence->tick(moment(), outbox); });
+    if (!node.up()) return;
+    act(node, [&](auto& outbox) { node.convergence->tick(moment(), outbox); });
+    Task& eraser = node.convergence->eraser();
+    if (now >= eraser.step_due_at()) act(node, [&](auto& outbox) { eraser.step(moment(), outbox); });
   }
   // Time passes, and all that falls due happens.
   void run_for(Duration time, Duration step = std::chrono::milliseconds(20)) {
@@ -391,7 +394,7 @@ class RoundFixture {
       to.replica->on(from, Body(body), {now, wall_now}, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaGet> || std::is_same_v<Body, ReplicaScan>) {
       to.replica->on(from, Body(body), {now}, outbox);
-    } else if constexpr (std::is_same_v<Body, EraseRecord>) {
+    } else if constexpr (std::is_same_v<Body, EraseRecord> || std::is_same_v<Body, SlicePut>) {
       to.replica->on(Body(body), {now, wall_now}, outbox);
     } else if constexpr (std::is_same_v<Body, ReplicaPutAck>) {
       if ((body.request & kBackground) != 0) to.convergence->on(body, moment(), outbox);

@@ -18,7 +18,7 @@ Guidance kvctl_guidance() {
                      {"Check the cluster", {"status", "health", "ring", "stats", "hot", "slow", "wait"}},
                      {"Inspect replication", {"explain", "local-get", "lag", "hints", "transfers"}},
                      {"Add, remove and replace nodes and sites", {"plan", "site", "throttle"}},
-                     {"Repair and clean up", {"repair", "scrub", "purge", "compact"}},
+                     {"Repair and clean up", {"repair", "scrub", "purge", "compact", "tasks"}},
                      {"Secure the cluster", {"secret", "token", "join-token", "tls", "whoami"}},
                      {"Test failures", {"fault"}}},
           .synonyms = {{"set", "put"},
@@ -131,8 +131,8 @@ CommandLine::CommandLine() {
           "as the store's user until the verb ends, without any TCP port")
       ->type_name("DIR");
   add_duration(app_, "--timeout", timeout_,
-               "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, scrub, "
-               "purge, compact and bucket drop, and for the build in index create)");
+               "Time limit (default: 5s for a request; 60s for wait; 10m for each node in repair, purge "
+               "and compact; 10m without progress for scrub, bucket drop and index create)");
   app_.add_option("--bucket", target_.bucket, "Bucket to use (default: the default bucket)")
       ->type_name("NAME");
   add_site(

@@ -229,7 +229,7 @@ struct ChangeBucketVerb {
 struct DropBucketVerb {
   std::string name;
   bool yes = false;
-  std::chrono::milliseconds timeout{0};  // for the members to erase their copies
+  std::optional<std::chrono::milliseconds> timeout = {};  // for the members to erase their copies
 };
 
 struct ListBucketsVerb {};
@@ -239,7 +239,7 @@ struct CreateIndexVerb {
   std::string name;
   std::vector<std::string> fields;
   bool no_wait = false;
-  std::chrono::milliseconds timeout{0};  // for the members to build it
+  std::optional<std::chrono::milliseconds> timeout = {};  // for the members to build it
 };
 
 struct DropIndexVerb {
@@ -300,7 +300,15 @@ struct CompactVerb {
 };
 
 struct ScrubVerb {
-  std::chrono::milliseconds timeout{0};
+  std::optional<std::chrono::milliseconds> timeout = {};
+};
+
+struct TasksVerb {
+  bool all = false;
+};
+
+struct PauseTasksVerb {
+  bool pause = true;  // Otherwise it resumes them.
 };
 
 // What is drafted is printed after each.
@@ -389,17 +397,19 @@ struct CreateSecretVerb {
   Step step = Step::kCreate;
 };
 
-using Verb = std::variant<
-    StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb, LoadRedisVerb,
-    DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb, ChangeBucketVerb,
-    ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb, HealTrafficVerb, SkewClockVerb,
-    DiskFullVerb, HintsVerb, LagVerb, TransfersVerb, ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb,
-    ShowPlanVerb, CommitPlanVerb, CancelPlanVerb, ForceRingVerb, DeletePrefixVerb, DeleteListVerb,
-    DropBucketVerb, CompactVerb, CreateTokenVerb, ListTokensVerb, RevokeTokenVerb, WhoAmIVerb,
-    CreateJoinTokenVerb, ListJoinTokensVerb, RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb,
-    RequireTlsVerb, RotateCaVerb, IncrementVerb, CreateBackupVerb, ListBackupsVerb, VerifyBackupVerb,
-    PruneBackupsVerb, CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb, LockVerb, WatchVerb, ListSitesVerb,
-    RenameSiteVerb, CreateSecretVerb, AtomicVerb, CreateIndexVerb, DropIndexVerb, ListIndexesVerb>;
+using Verb =
+    std::variant<StatusVerb, HealthVerb, PutVerb, GetVerb, DeleteVerb, ExistsVerb, ScanVerb, LoadVerb,
+                 LoadRedisVerb, DumpVerb, LocalGetVerb, ExplainVerb, RingVerb, StatsVerb, CreateBucketVerb,
+                 ChangeBucketVerb, ListBucketsVerb, WaitVerb, DropTrafficVerb, DelayTrafficVerb,
+                 HealTrafficVerb, SkewClockVerb, DiskFullVerb, HintsVerb, LagVerb, TransfersVerb,
+                 ThrottleVerb, RepairVerb, PurgeVerb, ScrubVerb, PlanVerb, ShowPlanVerb, CommitPlanVerb,
+                 CancelPlanVerb, ForceRingVerb, DeletePrefixVerb, DeleteListVerb, DropBucketVerb, CompactVerb,
+                 CreateTokenVerb, ListTokensVerb, RevokeTokenVerb, WhoAmIVerb, CreateJoinTokenVerb,
+                 ListJoinTokensVerb, RevokeJoinTokenVerb, TlsStatusVerb, TlsCaVerb, EnableTlsVerb,
+                 RequireTlsVerb, RotateCaVerb, IncrementVerb, CreateBackupVerb, ListBackupsVerb,
+                 VerifyBackupVerb, PruneBackupsVerb, CompareBackupVerb, RestoreVerb, HotVerb, SlowVerb,
+                 LockVerb, WatchVerb, ListSitesVerb, RenameSiteVerb, CreateSecretVerb, AtomicVerb,
+                 CreateIndexVerb, DropIndexVerb, ListIndexesVerb, TasksVerb, PauseTasksVerb>;
 
 struct Invocation {
   Target target;

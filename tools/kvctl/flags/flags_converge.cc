@@ -85,9 +85,34 @@ void CommandLine::add_wait() {
 }
 
 // How long one member may take; what else is asked is as quick as ever.
-std::chrono::milliseconds CommandLine::take_work_timeout() {
+std::optional<std::chrono::milliseconds> CommandLine::take_work_timeout() {
   target_.timeout = std::min(target_.timeout, kRequestTimeoutDefault);
-  return timeout_.value_or(kWorkTimeoutDefault);
+  return timeout_;
+}
+
+void CommandLine::add_tasks() {
+  CLI::App& tasks =
+      verb(app_, "tasks",
+           "Show or pause each member's background work\n"
+           "The list has scrubs, the builds and checks of indexes, the erasure of dropped buckets, "
+           "and the build of the bucket map. Each has its progress, rate and time left.",
+           "kvctl tasks");
+  tasks.require_subcommand(0, 1);
+  tasks.add_flag("--all")->description(
+      "List every task. Otherwise a cluster of more than 12 members shows the first 20");
+  stands_for(verb(tasks, "pause",
+                  "Hold the background work that can wait, on all members, for an hour\n"
+                  "The build of the bucket map goes on. So do the repair of indexes after damage, and "
+                  "erasures on a full "
+                  "disk. kvctl health warns of the pause. Repeat the command to begin another hour.",
+                  "kvctl tasks pause"),
+             PauseTasksVerb{true});
+  stands_for(verb(tasks, "resume", "End a pause of the background work", "kvctl tasks resume"),
+             PauseTasksVerb{false});
+  when_given(tasks, [this, &tasks]() -> Verb {
+    (void)words(tasks);
+    return TasksVerb{.all = tasks.count("--all") > 0};
+  });
 }
 
 void CommandLine::add_convergence() {
@@ -152,7 +177,7 @@ void CommandLine::add_convergence() {
       ->excludes(partition);
   when_given(repair, [this, &repair]() -> Verb {
     (void)words(repair);
-    repair_.timeout = take_work_timeout();
+    repair_.timeout = take_work_timeout().value_or(kWorkTimeoutDefault);
     return repair_;
   });
 
@@ -162,7 +187,7 @@ void CommandLine::add_convergence() {
                          "kvctl purge --json");
   when_given(purge, [this, &purge]() -> Verb {
     (void)words(purge);
-    return PurgeVerb{take_work_timeout()};
+    return PurgeVerb{take_work_timeout().value_or(kWorkTimeoutDefault)};
   });
 
   CLI::App& compact = verb(app_, "compact",
@@ -173,18 +198,21 @@ void CommandLine::add_convergence() {
   add_words(compact, {{"NODE", "Compact only this member", true}});
   when_given(compact, [this, &compact]() -> Verb {
     const std::vector<std::string> typed = words(compact);
-    return CompactVerb{typed.empty() ? "" : typed[0], take_work_timeout()};
+    return CompactVerb{typed.empty() ? "" : typed[0], take_work_timeout().value_or(kWorkTimeoutDefault)};
   });
 
   CLI::App& scrub = verb(app_, "scrub",
                          "Check all stored data for damage\n"
                          "Every member reads and checks all its data now. A member that has lost records "
-                         "reopens its store and fetches them from the other owners.",
-                         "kvctl scrub --timeout 1h");
+                         "reopens its store and fetches them from the other owners. Without --timeout, the "
+                         "scrub goes on for as long as it makes progress. It ends when kvctl does.",
+                         "kvctl scrub");
   when_given(scrub, [this, &scrub]() -> Verb {
     (void)words(scrub);
     return ScrubVerb{take_work_timeout()};
   });
+
+  add_tasks();
 }
 
 }  // namespace ringkv::tools

@@ -91,7 +91,8 @@ class CommandLine {
   // flags_converge.cc
   void add_wait();
   void add_convergence();
-  std::chrono::milliseconds take_work_timeout();
+  std::optional<std::chrono::milliseconds> take_work_timeout();
+  void add_tasks();
 
   // flags_plan.cc
   void add_plan();

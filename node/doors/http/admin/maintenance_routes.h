@@ -1,4 +1,4 @@
-// The routes /v1/throttle, /v1/repair, /v1/scrub and /v1/purge.
+// The routes /v1/throttle, /v1/tasks/pause, /v1/tasks/resume, /v1/repair, /v1/scrub and /v1/purge.
 #pragma once
 
 #include <memory>

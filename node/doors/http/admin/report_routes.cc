@@ -129,6 +129,7 @@ void add_report_routes(HttpRoutes& routes, const std::shared_ptr<SharedReports>&
       [reports](const HttpCallPtr& call) { handle_lag(*reports, call); });
   add("/v1/transfers", Role::kMonitor, {},
       [reports](const HttpCallPtr& call) { reports->transfers.serve(call); });
+  add("/v1/tasks", Role::kMonitor, {}, [reports](const HttpCallPtr& call) { reports->tasks.serve(call); });
   add("/v1/ring", Role::kMonitor, {"owners", "changes"},
       [reports](const HttpCallPtr& call) { handle_ring(*reports, call); });
   add("/v1/stats", Role::kMonitor, {"node", "timeout"}, handle_stats);

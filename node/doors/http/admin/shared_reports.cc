@@ -140,13 +140,15 @@ SharedReports::SharedReports(const Clock& clock)
       lag(clock, gather_lag<all_pairs_json>),
       lagging(clock, gather_lag<lagging_pairs_json>),
       transfers(clock, gather_sum<ClientTransfers, TransferReport>),
+      tasks(clock, gather_sum<ClientTransfers, TaskReport>),
       plan(clock, [](const HttpCallPtr& call, const MemberNames&,
                      const SharedResponse::Respond& respond) { gather_plan(call, respond); }),
       ring_with_changes(clock, ring_gatherer(false)),
       ring_with_owners_and_changes(clock, ring_gatherer(true)) {}
 
 void SharedReports::forget() {
-  for (SharedResponse* report : {&status, &hints, &lag, &lagging, &transfers, &plan}) report->forget();
+  for (SharedResponse* report : {&status, &hints, &lag, &lagging, &transfers, &tasks, &plan})
+    report->forget();
 }
 
 }  // namespace ringkv

@@ -20,6 +20,7 @@ struct SharedReports {
   SharedResponse lag;
   SharedResponse lagging;  // only the pairs that lag or have a problem
   SharedResponse transfers;
+  SharedResponse tasks;
   SharedResponse plan;
   SharedResponse ring_with_changes;
   SharedResponse ring_with_owners_and_changes;

@@ -1,10 +1,11 @@
-#include "replication/convergence/scrubber.h"
+#include "replication/tasks/scrubber.h"
 
 #include <gtest/gtest.h>
 
 #include <functional>
 
 #include "base/environment/random.h"
+#include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "replication/ring/placer.h"
 #include "storage/loss_recovery.h"
@@ -32,8 +33,8 @@ RingDescription alone() {
 class ScrubbedNode {
  public:
   explicit ScrubbedNode(Duration interval = {})
-      : environment({.self = kSelf, .boot = Boot{5}, .scrub_interval = interval}, ring_, *fixture.store,
-                    hints_, wholeness_) {}
+      : environment({.self = kSelf, .boot = Boot{5}}, ring_, *fixture.store, hints_, wholeness_),
+        scrubber(environment, index_check_, interval) {}
 
   void tick() {
     now_ += kTick;
@@ -62,15 +63,12 @@ class ScrubbedNode {
   }
 
   void commit() {
-    const BatchNumber batch = fixture.store->open_batch();
     ASSERT_TRUE(fixture.commit().ok());
-    scrubber.on_committed(batch, {now_, 0}, outbox_);
     route();
   }
 
-  void ask(Duration timeout = std::chrono::hours(1)) {
-    scrubber.on(Arrival{.requester = kOperator, .deadline = now_ + timeout, .now = now_}, ClientScrub{},
-                outbox_);
+  void ask(Duration timeout = std::chrono::hours(1), const ClientScrub& scrub = {}) {
+    scrubber.on(Arrival{.requester = kOperator, .deadline = now_ + timeout, .now = now_}, scrub, outbox_);
   }
 
   void step() {
@@ -105,12 +103,19 @@ class ScrubbedNode {
     return fixture.store->leaves().at(StoreFixture::place(key).leaf);
   }
 
+  double figure(const std::string& name) const {
+    Metrics metrics;
+    scrubber.add_to(metrics);
+    return metrics.statistics().at(name);
+  }
+
   StoreFixture fixture;
   uint64_t reads = 0;
   std::vector<ClientReply> answers;
 
  private:
   void route() {
+    if (now_ >= scrubber.step_due_at()) scrubber.step({now_, 0}, outbox_);
     for (const MetaRecord& record : outbox_.meta_records()) fixture.store->stage(record);
     for (auto& envelope : outbox_.envelopes()) {
       if (auto* read = std::get_if<ReadRange>(&envelope.message)) {
@@ -132,7 +137,12 @@ class ScrubbedNode {
 
  public:
   ConvergenceEnvironment environment;
-  Scrubber scrubber{environment};
+
+ private:
+  IndexCheck index_check_{{environment.view, *fixture.store, environment.puts_refused, {}}, {}};
+
+ public:
+  Scrubber scrubber;
 };
 
 std::string key_of(uint64_t number) { return cat("key ", number); }
@@ -268,7 +278,7 @@ TEST(Scrubber, NamesARecordWhoseContentIsNotWhatItsHashSays) {
   ASSERT_EQ(report.problems.size(), 1U);
   EXPECT_NE(report.problems[0].find("key 2"), std::string::npos) << report.problems[0];
   EXPECT_EQ(report.wrong_leaves, 0U);
-  EXPECT_EQ(node.environment.statistics.scrub_problems, 1U);
+  EXPECT_EQ(node.figure("scrub.problems"), 1);
 }
 
 TEST(Scrubber, NamesWhatItCannotReadAndGoesOn) {
@@ -293,7 +303,7 @@ TEST(Scrubber, ByItselfItScrubsEveryPartitionOnceInAnInterval) {
     while (node.is_reading()) node.finish_read();
     EXPECT_LE(node.reads, static_cast<uint64_t>(tick) / 10 + 4) << "all at once";
   }
-  EXPECT_GE(node.environment.statistics.scrubbed_records, 50U);
+  EXPECT_GE(node.figure("scrub.records"), 50);
   EXPECT_LE(node.reads, 2 * kTestPartitions);
 }
 
@@ -304,20 +314,35 @@ TEST(Scrubber, WithoutAnIntervalItOnlyScrubsWhenAsked) {
   EXPECT_FALSE(node.is_reading());
 }
 
-TEST(Scrubber, ATickReadsNoMoreThanItsShare) {
+TEST(Scrubber, AScrubWithAnIdGoesOnOnlyWhileItsClientAsks) {
   ScrubbedNode node;
-  for (int i = 0; i < 40; ++i) node.fixture.put(key_of(static_cast<uint64_t>(i)), std::string(100'000, 'x'));
-  node.commit();
-  node.ask();
-  int ticks = 0;
-  while (node.answers.empty()) {
-    node.tick();
-    ++ticks;
-    const uint64_t before = node.environment.statistics.scrubbed_records;
-    while (node.is_reading()) node.finish_read();
-    EXPECT_LE(node.environment.statistics.scrubbed_records - before, 9U);
-  }
-  EXPECT_GE(ticks, 5);
+  put_some(node, 50);
+  node.ask(std::chrono::hours(1), {.id = 9});
+  for (int tick = 0; tick < 150; ++tick) node.tick();
+  EXPECT_TRUE(node.answers.empty()) << "the read under way may find a loss";
+  node.finish_read();
+  ASSERT_EQ(node.answers.size(), 1U);
+  EXPECT_EQ(get_body<ScrubReport>(node.answers[0].body).share_done, 1.0 / kTestPartitions);
+
+  for (int step = 0; step < 500; ++step) node.step();
+  EXPECT_EQ(node.reads, 1U);
+  EXPECT_TRUE(node.scrubber.describe().empty());
+
+  node.ask(std::chrono::hours(1), {.id = 9, .continues = true});
+  while (node.answers.size() == 1) node.step();
+  const ScrubReport& report = get_body<ScrubReport>(node.answers[1].body);
+  EXPECT_FALSE(report.share_done);
+  EXPECT_EQ(report.records, 50U);
+  EXPECT_EQ(node.reads, kTestPartitions);
+}
+
+TEST(Scrubber, SaysThatItDoesNotKnowAScrub) {
+  ScrubbedNode node;
+  node.ask(std::chrono::hours(1), {.id = 9, .continues = true});
+  node.tick();
+  ASSERT_EQ(node.answers.size(), 1U);
+  EXPECT_EQ(node.answers[0].status.code(), StatusCode::kNotFound);
+  EXPECT_FALSE(node.is_reading());
 }
 
 TEST(Scrubber, AnswersThoseThatWaitWhenTheirTimeIsOverOrTheLifeEnds) {
@@ -330,7 +355,7 @@ TEST(Scrubber, AnswersThoseThatWaitWhenTheirTimeIsOverOrTheLifeEnds) {
   EXPECT_EQ(node.answers[0].status.code(), StatusCode::kUnavailable);
   MessageOutbox outbox;
   node.ask();
-  node.scrubber.fail_all(unavailable("the store failed"), outbox);
+  node.scrubber.fail_all(unavailable("the store failed"), {}, outbox);
   ASSERT_EQ(outbox.envelopes().size(), 1U);
 }
 

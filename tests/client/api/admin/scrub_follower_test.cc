@@ -1,0 +1,54 @@
+#include "client/api/admin/scrub_follower.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <vector>
+
+namespace ringkv {
+namespace {
+
+using std::chrono::hours;
+using std::chrono::minutes;
+
+ClientReply progress_of(uint64_t bytes_read, std::vector<std::string> problems = {}) {
+  return {.body = ScrubReport{.problems = std::move(problems), .share_done = 0.5, .bytes_read = bytes_read}};
+}
+
+ClientScrub next_of(const ScrubFollower& follower) {
+  return get_body<ClientScrub>(follower.next_request({}).body);
+}
+
+TEST(ScrubFollower, GoesOnForAsLongAsThereIsProgress) {
+  ScrubFollower follower("n1", 7, {});
+  EXPECT_FALSE(next_of(follower).continues);
+  for (int hour = 1; hour <= 30; ++hour) ASSERT_FALSE(follower.on_reply(progress_of(hour), hours(hour)));
+  EXPECT_TRUE(next_of(follower).continues);
+  EXPECT_FALSE(follower.on_reply(progress_of(30), hours(30) + minutes(9)));
+  const auto last = follower.on_reply(progress_of(30), hours(30) + minutes(10));
+  EXPECT_EQ(last.value_or(ClientReply()).status.code(), StatusCode::kUnavailable);
+}
+
+TEST(ScrubFollower, KeepsToATimeoutAndKeepsWhatWasFound) {
+  ScrubFollower follower("n1", 7, minutes(1));
+  const auto last = follower.on_reply(progress_of(1, {"a damaged key"}), minutes(1));
+  ASSERT_TRUE(last);
+  EXPECT_EQ(get_body<ScrubReport>(last.value_or(ClientReply()).body).problems.size(), 2U);
+}
+
+TEST(ScrubFollower, BeginsAgainAfterARestartOfTheMember) {
+  ScrubFollower follower("n1", 7, {});
+  EXPECT_FALSE(follower.on_reply(progress_of(1), minutes(1)));
+  EXPECT_FALSE(follower.on_reply({.status = Status(StatusCode::kNotFound, "unknown")}, minutes(1)));
+  EXPECT_FALSE(next_of(follower).continues);
+}
+
+TEST(ScrubFollower, AsksAnOlderReleaseForTheWholeScrub) {
+  ScrubFollower follower("n1", 7, {});
+  EXPECT_FALSE(follower.on_reply({.body = std::vector<HintInfo>()}, {}));
+  EXPECT_EQ(next_of(follower).id, 0U);
+  EXPECT_EQ(follower.next_request({}).timeout, hours(24));
+}
+
+}  // namespace
+}  // namespace ringkv
