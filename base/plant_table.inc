@@ -89,7 +89,7 @@ RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without reg
 RINGKV_PLANT(kPullBesideHints, "pull-beside-hints", "anti-entropy doesn't wait for a returned member's hints",
              "simulation:CatchUp.SendsEachMissedWriteOnce")
 RINGKV_PLANT(kWaitForStuckHints, "wait-for-stuck-hints", "anti-entropy waits for hints that make no progress",
-             "simulation:CatchUp.DoesNotWaitForHintsThatAreStuck")
+             "replication:HintsFirstTest.EachDeliveryRenewsThePatience")
 RINGKV_PLANT(kWaitForLaterHints, "wait-for-later-hints", "anti-entropy waits for hints that were made after the return",
              "replication:HintsFirstTest.LaterHintsDoNotCount")
 RINGKV_PLANT(kReadCatchingUpOwner, "read-catching-up-owner", "a get asks an owner that awaits hints as soon as any other",

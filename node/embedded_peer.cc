@@ -288,7 +288,6 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_call(*this, request, inherited_store_error(), std::move(done));
     auto* const get = std::get_if<ClientGet>(&request.body);
-    if (get != nullptr) get->reads_own_copy = true;
     if (get != nullptr && local_reader_.was_forwarded(get->bucket, get->key)) get->wants_confirmation = true;
     if (get != nullptr && request.caller_waits && request.timeout > Duration()) {
       if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));

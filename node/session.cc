@@ -14,6 +14,7 @@ Session::Session(uint64_t random_bits, const Clock& clock, RequestService& servi
     : clock_(clock), service_(service), operation_ids_(random_bits) {}
 
 void Session::submit(ClientRequest&& request, Done&& done) {
+  if (auto* get = std::get_if<ClientGet>(&request.body)) get->reads_own_copy = true;
   auto* put = std::get_if<ClientPut>(&request.body);
   if (put != nullptr && !put->is_atomic()) put->hashes = hashes_of(put->bucket, put->key);
   const std::optional<SeenContexts::Key> key = SeenContexts::key_of(request);

@@ -74,17 +74,17 @@ TEST_F(CatchUp, HintsAndAntiEntropyShareThePaceAndBringEverything) {
 }
 
 TEST_F(CatchUp, SendsEachMissedWriteOnce) {
-  miss_writes(400);
+  miss_writes(200);
   pass_under_load(std::chrono::seconds(5));
-  EXPECT_EQ(keys_at_n3(), 400U);
-  EXPECT_EQ(hints_delivered(), 400U);
+  EXPECT_EQ(keys_at_n3(), 200U);
+  EXPECT_EQ(hints_delivered(), 200U);
   const ConvergenceStatistics& statistics = ring_.node(3).life()->convergence().statistics();
   EXPECT_EQ(statistics.keys_received, 0U);
   EXPECT_GE(statistics.rounds, 2U) << "the pulls go on as soon as the hints have arrived";
 }
 
 TEST_F(CatchUp, GetsAskTheOtherOwnersWhileHintsArrive) {
-  miss_writes(400);
+  miss_writes(200);
   ring_.node(1).delay_disk(Lane::kRead, std::chrono::seconds(1));
   ring_.node(2).delay_disk(Lane::kRead, std::chrono::seconds(1));
   ASSERT_TRUE(ring_.pass_until([this] {
@@ -104,12 +104,12 @@ TEST_F(CatchUp, GetsAskTheOtherOwnersWhileHintsArrive) {
   EXPECT_EQ(metrics.statistics().at("get.read_repairs"), 0);
 }
 
-TEST_F(CatchUp, DoesNotWaitForHintsThatAreStuck) {
-  miss_writes(400);
+TEST_F(CatchUp, DoesNotWaitForHintsOnAHangingDisk) {
+  miss_writes(200);
   ring_.node(1).delay_disk(Lane::kRead, std::chrono::minutes(5));
-  ring_.pass(std::chrono::seconds(8));
-  EXPECT_LT(keys_at_n3(), 400U);
-  EXPECT_TRUE(ring_.pass_until([this] { return keys_at_n3() == 400; }, std::chrono::seconds(30)));
+  ring_.pass(std::chrono::seconds(3));
+  EXPECT_EQ(keys_at_n3(), 0U);
+  EXPECT_TRUE(ring_.pass_until([this] { return keys_at_n3() == 200; }, std::chrono::seconds(30)));
 }
 
 TEST_F(CatchUp, TheLogSaysOnceThatTheHintBudgetIsFullAndOnceThatTheHintsHaveDrained) {

@@ -93,12 +93,14 @@ TEST(RoundDifference, ABareContextCoversJustWhatIsGone) {
   EXPECT_EQ(covering.vector.counter_of(kB), 0U);
 }
 
-TEST(RoundDifference, RecordsComeAtOnceOfSmallLeavesAndOfThoseThatAreEmptyHere) {
+TEST(RoundDifference, RecordsComeAtOnceOfSmallLeavesAndOfThoseThatAreMostlyMissingHere) {
   const Leaf small{.hash = {1, 1}, .keys = 2, .bytes = 4096};
   const Leaf large{.hash = {2, 2}, .keys = 2, .bytes = 4097};
-  const Leaf other{.hash = {3, 3}, .keys = 1, .bytes = 100};
-  EXPECT_TRUE(wants_records(other, small));
-  EXPECT_FALSE(wants_records(other, large));
+  const Leaf half{.hash = {3, 3}, .keys = 1, .bytes = 2048};
+  const Leaf less{.hash = {4, 4}, .keys = 1, .bytes = 2047};
+  EXPECT_TRUE(wants_records(half, small));
+  EXPECT_FALSE(wants_records(half, large));
+  EXPECT_TRUE(wants_records(less, large));
   EXPECT_TRUE(wants_records(Leaf(), large));
 }
 

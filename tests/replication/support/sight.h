@@ -53,12 +53,13 @@ class SightOfNodes {
         waits_[node].push_back({leaves->floor, theirs, {leaves->partition}});
     } else if (std::holds_alternative<RoundSlice>(letter.message)) {
       last_slice_[node] = theirs;
-    } else if (const auto* put = std::get_if<ReplicaPut>(&letter.message)) {
-      if (put->source != Source::kAntiEntropy) return;
-      // What is let go is so by what came with the leaves.
-      const bool comes_from_there = put->floor != nullptr;
-      const auto& sight = comes_from_there ? last_slice_[node] : last_leaves_[{node, put->place.partition}];
-      if (const auto seen = sight->find(put->key); seen != sight->end()) add(node, put->key, seen->second);
+    } else if (const auto* slice = std::get_if<SlicePut>(&letter.message)) {
+      for (const SlicePut::Entry& put : slice->entries) {
+        // What is let go is so by what came with the leaves.
+        const bool comes_from_there = put.floor != nullptr;
+        const auto& sight = comes_from_there ? last_slice_[node] : last_leaves_[{node, put.place.partition}];
+        if (const auto seen = sight->find(put.key); seen != sight->end()) add(node, put.key, seen->second);
+      }
     }
   }
 

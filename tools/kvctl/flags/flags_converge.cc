@@ -97,14 +97,14 @@ void CommandLine::add_tasks() {
            "The list has scrubs, the builds and checks of indexes, the erasure of dropped buckets, "
            "and the build of the bucket map. Each has its progress, rate and time left.",
            "kvctl tasks");
-  tasks.require_subcommand(0, 1);
+  tasks.require_subcommand(0);  // it stands alone too
   tasks.add_flag("--all")->description(
       "List every task. Otherwise a cluster of more than 12 members shows the first 20");
   stands_for(verb(tasks, "pause",
                   "Hold the background work that can wait, on all members, for an hour\n"
                   "The build of the bucket map goes on. So do the repair of indexes after damage, and "
-                  "erasures on a full "
-                  "disk. kvctl health warns of the pause. Repeat the command to begin another hour.",
+                  "erasures on a full disk. kvctl health warns of the pause. "
+                  "Repeat the command to begin another hour.",
                   "kvctl tasks pause"),
              PauseTasksVerb{true});
   stands_for(verb(tasks, "resume", "End a pause of the background work", "kvctl tasks resume"),
