@@ -7,8 +7,9 @@
 
 namespace ringkv {
 
+// A link that is restored again and again doesn't renew the patience.
 void HintsFirst::on_return(NodeId node, Time now) {
-  if (hints_.counts().contains(node)) backlogs_[node] = now;
+  if (hints_.counts().contains(node)) backlogs_.try_emplace(node, now);
 }
 
 void HintsFirst::on_delivered(NodeId node, Time now) {
@@ -33,7 +34,7 @@ bool HintsFirst::has_backlog_for(NodeId node, Time now) const {
 
 // A member may ask before this node has noticed its return.
 void HintsFirst::report(NodeId to, Time now, RoundDigests& digests) {
-  if (!view_.is_reachable(to) && !backlogs_.contains(to)) on_return(to, now);
+  if (!view_.is_reachable(to)) on_return(to, now);
   digests.has_hints = has_backlog_for(to, now);
   digests.awaits_hints = awaits_hints();
 }

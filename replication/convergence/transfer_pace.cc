@@ -80,6 +80,10 @@ void TransferPace::learn(const Second& second) {
   if (second.member_is_away || second.has_just_returned) catch_up_seconds_ = kCatchUpNewsSeconds;
   const std::optional<LatencySample> sample = gather(second);
   if (second.most_taken_in < kIsTransfer) return learn_without_transfers(second, sample);
+  // Tasks may have raised the pace while the member was away.
+  const bool catch_up_begins = catch_up_seconds_ == kCatchUpNewsSeconds - 1;
+  if (catch_up_begins && bears_ > kLeast && second.requests >= kRequestsFew)
+    return learn_without_transfers(second, sample);
   if (gathered_.requests > 0) return;  // The pace stays until there are enough requests to judge it.
   // More than is made use of proves nothing.
   const uint64_t proven = std::max(kFirst, 2 * second.most_taken_in);

@@ -11,6 +11,8 @@
 namespace ringkv {
 namespace {
 
+// One step over very large values must not hold all tasks for minutes.
+constexpr Duration kTaskRestMax = std::chrono::seconds(2);
 constexpr uint32_t kSecondsOfTaskRate = 3;
 constexpr uint32_t kSecondsOfTaskForecast = 20;
 
@@ -22,7 +24,7 @@ void Tasks::pay_for_work(Time now) {
     const DiskWork work = task->take_work();
     if (work == DiskWork() || !has_clients_ || task->urgency() == Task::Urgency::kFreesDisk) continue;
     if (planted(Plant::kUnpacedTasks)) continue;
-    rests_until_ = std::max(rests_until_, now - kLoopTick) + pace_.charge_task(work);
+    rests_until_ = std::max(rests_until_, now - kLoopTick) + std::min(pace_.charge_task(work), kTaskRestMax);
   }
 }
 

@@ -115,6 +115,20 @@ TEST(RangeSlice, HasFewRecordsHoweverSmallTheyAre) {
   EXPECT_EQ(heads->entries.size(), 512U);
 }
 
+// The next step would otherwise read the rest of the last leaf again.
+TEST(RangeSlice, EndsBehindALeafIfItSumsLeaves) {
+  WalkFixture fixture(1);
+  fixture.put_some(20'000, 1);
+  RangeStep step{.ring_partitions = kPartitions, .leaves = LeafSet().set(), .sum_leaves = true};
+  for (int steps = 0; steps < 10; ++steps) {
+    const Result<RangeSlice> slice = range_slice(fixture.engine, step);
+    ASSERT_TRUE(slice.ok());
+    const auto last = fixture.stored.find(slice->last);
+    EXPECT_NE(last->second.place.leaf, std::next(last)->second.place.leaf);
+    step.after = slice->last;
+  }
+}
+
 TEST(RangeSlice, WalksExactlyTheLeavesAskedForInTokenOrder) {
   for (uint64_t seed = 1; seed <= 60; ++seed) {
     SCOPED_TRACE(seed);

@@ -8,6 +8,16 @@
 #include "base/text.h"
 
 namespace ringkv {
+namespace {
+
+// The damage that has been found matters more than the reason for the end.
+ClientReply unfinished(ScrubReport report, std::string_view why) {
+  report.share_done.reset();
+  report.problems.push_back(cat("the scrub didn't finish: ", why));
+  return {.body = std::move(report)};
+}
+
+}  // namespace
 
 // An id of zero would ask for the whole scrub in one request.
 ScrubFollower::ScrubFollower(std::string node, uint64_t id, std::optional<Duration> timeout)
@@ -29,10 +39,9 @@ std::optional<ClientReply> ScrubFollower::on_reply(ClientReply reply, Duration n
   // The member has restarted, so its scrub begins again. What it had found may have been mended since.
   if (reply.status.code() == StatusCode::kNotFound && std::exchange(request_.continues, false)) {
     if (progress_.problems.empty()) return std::nullopt;
-    progress_.problems.emplace_back("the scrub didn't finish: the member has reopened its store");
-    progress_.share_done.reset();
-    return ClientReply{.body = progress_};
+    return unfinished(progress_, "the member has reopened its store");
   }
+  if (!reply.status.ok() && !progress_.problems.empty()) return unfinished(progress_, reply.status.message());
   const auto* report = get_body_if<ScrubReport>(&reply.body);
   if (report == nullptr || !report->share_done) return reply;
   progress_ = *report;
@@ -48,10 +57,7 @@ ClientReply ScrubFollower::give_up() const {
           patience_.has_timeout() ? "give it a longer --timeout, or none"
                                   : "there was no progress for 10 minutes, so see `kvctl tasks`");
   if (progress_.problems.empty()) return {.status = unavailable(why)};
-  ScrubReport report = progress_;
-  report.share_done.reset();
-  report.problems.push_back(cat("the scrub didn't finish: ", why));
-  return {.body = std::move(report)};
+  return unfinished(progress_, why);
 }
 
 }  // namespace ringkv

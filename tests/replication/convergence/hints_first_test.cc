@@ -40,6 +40,12 @@ TEST_F(HintsFirstTest, EachDeliveryRenewsThePatience) {
   EXPECT_FALSE(first_.must_wait(kReturned, now_ + std::chrono::seconds(10)));
 }
 
+TEST_F(HintsFirstTest, ARestoredLinkDoesNotRenewThePatience) {
+  first_.on_return(kReturned, now_);
+  first_.on_return(kReturned, now_ + std::chrono::seconds(9));
+  EXPECT_FALSE(first_.must_wait(kReturned, now_ + HintsFirst::kPatience));
+}
+
 TEST_F(HintsFirstTest, AMemberThatStaysUnreachableIsToldToWaitOnlyOnce) {
   ClusterView view;
   view.unreachable = {kReturned};

@@ -188,6 +188,16 @@ TEST(TransferPace, ACatchUpStartsAtTheLeastPaceIfThereAreClients) {
   EXPECT_EQ(pace.bytes_per_second(), TransferPace::kFirst);
 }
 
+TEST(TransferPace, ACatchUpStartsAtTheLeastPaceBesideATask) {
+  TransferPace pace;
+  Second second = second_of(2'000, 50 * kMB);
+  second.member_is_away = true;
+  for (int i = 0; i < 5; ++i) pace.on_second(second);
+  EXPECT_EQ(pace.bytes_per_second(), 100 * kMB);
+  pace.on_second(second_of(2'000, 50 * kMB));
+  EXPECT_EQ(pace.bytes_per_second(), TransferPace::kLeast);
+}
+
 TEST(TransferPace, AReturningNodeGoesAtTheLeastPaceUntilItHasHeardTheOthers) {
   TransferPace pace;
   pace.on_second({.least_of_others = 50 * kMB, .has_just_returned = true});

@@ -68,6 +68,16 @@ TEST_F(TasksTest, AreNotSlowedByAThrottleOrWithoutClients) {
   EXPECT_EQ(large_.steps - before, 100);
 }
 
+TEST_F(TasksTest, GoOnSoonAfterAHugeStep) {
+  EndlessTask huge(1'000'000'000);
+  Tasks tasks(pace_, {&huge});
+  tasks.on_second(100, now_);
+  MessageOutbox outbox;
+  tasks.tick({now_}, outbox);
+  tasks.tick({now_}, outbox);
+  EXPECT_EQ(tasks.tick_due_at(), now_ - kLoopTick + std::chrono::seconds(2));
+}
+
 TEST_F(TasksTest, APauseEndsByItselfAndSparesWhatIsNeeded) {
   small_.urgent = Task::Urgency::kNeeded;
   tasks_.pause_until(now_ + std::chrono::milliseconds(1500));

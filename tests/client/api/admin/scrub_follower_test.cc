@@ -36,6 +36,15 @@ TEST(ScrubFollower, KeepsToATimeoutAndKeepsWhatWasFound) {
   EXPECT_EQ(get_body<ScrubReport>(last.value_or(ClientReply()).body).problems.size(), 2U);
 }
 
+TEST(ScrubFollower, KeepsWhatWasFoundIfTheMemberDies) {
+  ScrubFollower follower("n1", 7, {});
+  EXPECT_FALSE(follower.on_reply(progress_of(1, {"a damaged key"}), minutes(1)));
+  const auto last = follower.on_reply({.status = Status(StatusCode::kUnavailable, "n1 is down")}, minutes(1));
+  ASSERT_TRUE(last && last->status.ok());
+  EXPECT_EQ(get_body<ScrubReport>(last.value_or(ClientReply()).body).problems,
+            (std::vector<std::string>{"a damaged key", "the scrub didn't finish: n1 is down"}));
+}
+
 TEST(ScrubFollower, BeginsAgainAfterARestartOfTheMember) {
   ScrubFollower follower("n1", 7, {});
   EXPECT_FALSE(follower.on_reply(progress_of(1), minutes(1)));
