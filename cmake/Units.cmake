@@ -16,6 +16,8 @@ set(RINGKV_WHOLE_FOLDERS "^(client/backup|node/doors/http|replication/coordinato
 # A source goes into the first large unit that has a matching pattern. Each target has its own units of these names.
 # Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
 set(RINGKV_LARGE_UNIT_NAMES cold io core main)
+# These files run once for each key of a load, a dump or a restore, so they are not cold.
+set(RINGKV_BULK_FILES "^(tools/kvctl/files/(loader|load_input|dump)|client/backup/restore/(restore_writer|selection))\\.cc$")
 set(RINGKV_LARGE_UNIT_cold
   "^client/api/(admin|lock|mirror)/"
   "^client/backup/([a-z_]+\\.cc$|restore/|format/manifest\\.)" # The rest of format/ handles every line of a backup.
@@ -34,7 +36,10 @@ set(RINGKV_LARGE_UNIT_core "^(util|base|storage|gossip|replication)/")
 set(RINGKV_LARGE_UNIT_main ".")
 
 function(ringkv_unit_of file result)
-  if(RINGKV_LARGE_UNITS)
+  if(RINGKV_LARGE_UNITS AND file MATCHES "${RINGKV_BULK_FILES}")
+    set(${result} main PARENT_SCOPE)
+    return()
+  elseif(RINGKV_LARGE_UNITS)
     foreach(name IN LISTS RINGKV_LARGE_UNIT_NAMES)
       foreach(pattern IN LISTS RINGKV_LARGE_UNIT_${name})
         if(file MATCHES "${pattern}")

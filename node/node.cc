@@ -266,27 +266,29 @@ Status Node::enter_cluster(OpenedStore& opened) {
 }
 
 Life::Callbacks Node::life_callbacks() {
-  return {
-      .answer = [this](const Requester& to, const ClientReply& reply) { ports_.doors().answer(to, reply); },
-      .send =
-          [this](NodeId to, const PeerMessage& message) {
-            if (!ended_.ok()) return;
-            const std::optional<PeerMessage> replacement =
-                member_ == nullptr ? std::nullopt
-                                   : reply_for_older_forwarder(to, message, life_->ring().description(),
-                                                               member_->greetings());
-            traffic_->send(to, replacement ? *replacement : message);
-          },
-      .gossip =
-          [this](GossipMessage message) {
-            if (ended_.ok()) member_->on_gossip(identity_.node, std::move(message));
-          },
-      .serve = [this](const Requester& requester,
-                      ClientRequest request) { on_handed_over(requester, std::move(request)); },
-      .damaged = [this](const Status& why) { return on_damaged(why); },
-      .failed = [this](const Status& why) { on_failed(why); },
-      .committed = [this](Duration took) { monitor_.page().on_committed(took); },
-      .read_for_watch = [this](WatchRead read) { requests_->waits().read(std::move(read)); }};
+  return {.answer = [this](const Requester& to,
+                           ClientReply&& reply) { ports_.doors().answer(to, std::move(reply)); },
+          .answer_watch = [this](const Requester& to,
+                                 const ClientReply& reply) { ports_.doors().answer(to, reply); },
+          .send =
+              [this](NodeId to, const PeerMessage& message) {
+                if (!ended_.ok()) return;
+                const std::optional<PeerMessage> replacement =
+                    member_ == nullptr ? std::nullopt
+                                       : reply_for_older_forwarder(to, message, life_->ring().description(),
+                                                                   member_->greetings());
+                traffic_->send(to, replacement ? *replacement : message);
+              },
+          .gossip =
+              [this](GossipMessage message) {
+                if (ended_.ok()) member_->on_gossip(identity_.node, std::move(message));
+              },
+          .serve = [this](const Requester& requester,
+                          ClientRequest request) { on_handed_over(requester, std::move(request)); },
+          .damaged = [this](const Status& why) { return on_damaged(why); },
+          .failed = [this](const Status& why) { on_failed(why); },
+          .committed = [this](Duration took) { monitor_.page().on_committed(took); },
+          .read_for_watch = [this](WatchRead read) { requests_->waits().read(std::move(read)); }};
 }
 
 ClusterMember::Callbacks Node::member_callbacks() {

@@ -178,6 +178,10 @@ class Walk {
     if (!parts) return corruption(cat("record under ", display_key(storage_key), " has no key"));
     if (!is_wanted(*parts)) return {};
     if (step_.compares()) return take_fingerprint(*parts, bytes);
+    if (const std::optional<PlainValue> plain = step_.values ? plain_value_of(bytes) : std::nullopt) {
+      add({std::string(storage_key), std::string(bytes), plain->stripped});
+      return {};
+    }
     Result<RecordOutline> outline = decode_record_outline(bytes);
     if (!outline.ok()) return damage_of(*parts, outline.status());
     ScanRecord record{std::string(storage_key), {}, outline->head.context.stripped};
@@ -188,9 +192,13 @@ class Walk {
       encode_record({head.context, std::move(outline->versions)}, head.hash, head.content_bytes,
                     record.bytes);
     }
+    add(std::move(record));
+    return {};
+  }
+
+  void add(ScanRecord record) {
     bytes_ += record.storage_key.size() + record.bytes.size();
     slice_.records.push_back(std::move(record));
-    return {};
   }
 
   Engine& engine_;

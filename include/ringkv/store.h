@@ -183,6 +183,9 @@ struct ScanOptions {
   // that `equal` leaves open, and `reverse` works too. A page has 100 rows by default, and at most 1,000.
   // `prefix` and `wait` give INVALID_ARGUMENT.
   IndexQuery index = {};
+  // Only for scan_all, which then fetches the next page while the caller works on this one. That page may
+  // lack what the caller has written meanwhile.
+  bool read_ahead = false;
 };
 
 struct ScanEntry {
@@ -287,7 +290,10 @@ class ScanRange {
   std::default_sentinel_t end() const { return {}; }
 
  private:
+  struct NextPage;
+
   void advance();
+  Result<ScanPage> fetch();
 
   Store* store_;
   ScanOptions options_;  // its `after` is the cursor of the next page
@@ -296,6 +302,7 @@ class ScanRange {
   bool begun_ = false;
   bool last_page_ = false;
   std::optional<Result<ScanEntry>> current_;  // nothing at the end
+  std::shared_ptr<NextPage> next_page_;       // only while it reads ahead
 };
 
 // One write of put_many. Its context, if it has one, is used instead of the context of the options.

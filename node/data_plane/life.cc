@@ -313,7 +313,8 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
 }
 
 void Life::on_message(NodeId, ClientAnswer&& answer, MessageOutbox& outbox) {
-  if (answer.requester.door != kDataPlaneDoor) return callbacks_.answer(answer.requester, answer.reply);
+  if (answer.requester.door != kDataPlaneDoor)
+    return callbacks_.answer(answer.requester, std::move(answer.reply));
   if (!atomic_writes_.take(answer, moment(), outbox) && !index_scans_.take(answer, moment(), outbox))
     coordinator_.on(answer, moment(), outbox);
 }
@@ -362,7 +363,7 @@ void Life::on_message(NodeId, WatchRead&& read, MessageOutbox&) {
 }
 
 void Life::on_message(NodeId, WatchAnswer&& answer, MessageOutbox&) {
-  for (const Requester& requester : answer.requesters) callbacks_.answer(requester, answer.reply);
+  for (const Requester& requester : answer.requesters) callbacks_.answer_watch(requester, answer.reply);
 }
 
 template <class Body>
@@ -711,8 +712,9 @@ void Life::fail_all(const Status& why) {
   watches_.end_all(unavailable(why.message()), environment_.clock.now(), outbox);
   for (ProtocolCore* core : cores_) core->fail_all(why, environment_.clock.now(), outbox);
   for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
-    if (const auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
-      if (answer->requester.door != kDataPlaneDoor) callbacks_.answer(answer->requester, answer->reply);
+    if (auto* answer = std::get_if<ClientAnswer>(&envelope.message)) {
+      if (answer->requester.door != kDataPlaneDoor)
+        callbacks_.answer(answer->requester, std::move(answer->reply));
     } else if (auto* ended = std::get_if<WatchAnswer>(&envelope.message)) {
       on_message(self_, std::move(*ended), outbox);
     } else if (envelope.to != self_) {

@@ -70,9 +70,10 @@ class Life final : public DataPlane, private Committer::Observer {
   };
   // What a life tells its node.
   struct Callbacks {
-    std::function<void(const Requester&, const ClientReply&)> answer;
-    std::function<void(NodeId, const PeerMessage&)> send;  // to another node
-    std::function<void(GossipMessage)> gossip;             // to this one
+    std::function<void(const Requester&, ClientReply&&)> answer;
+    std::function<void(const Requester&, const ClientReply&)> answer_watch;  // Many may share the reply.
+    std::function<void(NodeId, const PeerMessage&)> send;                    // to another node
+    std::function<void(GossipMessage)> gossip;                               // to this one
     // What only the node itself can answer, for another one.
     std::function<void(const Requester&, ClientRequest)> serve;
     // A file of the store is damaged; true: this life ends, so that it can be set aside.

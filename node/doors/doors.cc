@@ -23,6 +23,11 @@ void Doors::answer(const Requester& requester, const ClientReply& reply) {
   }
 }
 
+void Doors::answer(const Requester& requester, ClientReply&& reply) {
+  if (requester.door == kNoListener) return calls_.answer(requester.request, std::move(reply));
+  answer(requester, std::as_const(reply));
+}
+
 void Doors::on_tick(Time now) {
   for (Entry& entry : doors_) {
     if (const std::optional<DoorTick> tick = entry.ticker.take_due(now)) entry.door->on_tick(*tick);

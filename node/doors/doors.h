@@ -36,6 +36,7 @@ class Doors {
                      const RequestTicket& ticket = {}, ListenerId counted_door = kNoListener);
 
   void answer(const Requester& requester, const ClientReply& reply);
+  void answer(const Requester& requester, ClientReply&& reply);  // A local call gets it without a copy.
 
   // Ends connections that are stuck or whose login has ended, and calls that are overdue. Call it on every
   // tick of the loop.

@@ -22,14 +22,12 @@ uint64_t LocalCalls::add(const ClientRequest& request, Boot boot, Time now, Done
   return number;
 }
 
-void LocalCalls::answer(uint64_t number, const ClientReply& reply) {
+void LocalCalls::answer(uint64_t number, ClientReply reply) {
   if (!calls_.contains(number)) return;
   const Call call = calls_.take(number);
   const Duration waited = counts_.count_answer(call.ticket, call.counted_door, reply);
-  if (waited == Duration()) return call.done(reply);
-  ClientReply timed = reply;
-  timed.timing.queue = waited;
-  call.done(timed);
+  if (waited != Duration()) reply.timing.queue = waited;
+  call.done(std::move(reply));
 }
 
 void LocalCalls::give_up_overdue(Time now) { give_up(now - kGrace, "timed out without an answer"); }

@@ -19,7 +19,7 @@ namespace ringkv {
 class LocalCalls {
  public:
   // Thousands of waits may share one reply, so it is not copied for them.
-  using Done = std::function<void(const ClientReply&)>;
+  using Done = std::function<void(ClientReply)>;
 
   // Whoever serves a request answers by its deadline, and can say more.
   static constexpr Duration kGrace = std::chrono::seconds(1);
@@ -30,7 +30,7 @@ class LocalCalls {
   uint64_t add(const ClientRequest& request, Boot boot, Time now, Done done, const RequestTicket& ticket,
                ListenerId counted_door);
   // Nothing happens when it has been answered.
-  void answer(uint64_t number, const ClientReply& reply);
+  void answer(uint64_t number, ClientReply reply);
 
   // Of a read: UNAVAILABLE; of what changes something: UNKNOWN_OUTCOME, which names the operation of a put.
   void give_up_overdue(Time now);

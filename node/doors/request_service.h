@@ -18,7 +18,7 @@ inline constexpr Boot kAnyBoot{~uint64_t{0}};
 
 class RequestService {
  public:
-  using Done = std::function<void(const ClientReply&)>;
+  using Done = std::function<void(ClientReply)>;
 
   virtual ~RequestService() = default;
 

@@ -467,6 +467,7 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.at_end = read.slice.at_end;
   reply.selected = scan.has_selection;
   reply.changed = std::move(read.slice.changed);
+  reply.entries.reserve(read.slice.records.size());
   size_t filled_bytes = 0;
   for (ScanRecord& found : read.slice.records) {
     // The slice was measured without what is filled in, which names all lives of this node.

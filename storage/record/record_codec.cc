@@ -390,6 +390,35 @@ bool encodes_intent(std::string_view record) {
   return outline.ok() && std::any_of(outline->versions.begin(), outline->versions.end(), has_intent);
 }
 
+std::optional<PlainValue> plain_value_of(std::string_view record) {
+  ByteReader reader(record);
+  if (reader.u8() != kFormat) return std::nullopt;
+  reader.bytes(sizeof(Hash128));
+  reader.varint();  // content bytes
+  const HybridTime highest_time = reader.u64();
+  const uint8_t stripped = reader.u8();
+  const ActorList actors(reader);
+  uint64_t index_min = 0;
+  for (size_t left = count_of_references(kContextActorsMax, reader); left > 0; --left) {
+    const Reference entry = read_reference(actors, reader);
+    if (std::exchange(index_min, entry.index + 1) > entry.index) return std::nullopt;
+  }
+  if (stripped > 1 || count_of_references(kRecordVersionsMax, reader) != 1) return std::nullopt;
+  read_reference(actors, reader);
+  if (!is_value_that_stays(reader)) return std::nullopt;
+  Version version;
+  const std::string_view value = reader.bytes(read_attributes(kFormat, {}, highest_time, reader, version));
+  if (!reader.finished()) return std::nullopt;
+  return PlainValue{value, stripped == 1};
+}
+
+std::optional<Hash128> stored_hash_of(std::string_view record) {
+  ByteReader reader(record);
+  reader.u8();
+  const Hash128 hash{.low = reader.u64(), .high = reader.u64()};
+  return reader.ok() ? std::optional(hash) : std::nullopt;
+}
+
 Result<RecordHead> decode_record_head(std::string_view bytes) {
   ByteReader reader(bytes);
   if (Status format = read_format(reader); !format.ok()) return format;

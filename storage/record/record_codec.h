@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -71,6 +72,16 @@ Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash);
 Result<RecordHead> decode_record_head(std::string_view bytes);
 Result<RecordOutline> decode_record_outline(std::string_view bytes);
 bool encodes_intent(std::string_view record);
+
+// Most records hold one string without an expiry. This view of such a record takes no allocation.
+struct PlainValue {
+  std::string_view value;
+  bool stripped = false;  // as in CausalContext
+};
+// Returns nothing for any other record, and for a malformed one.
+std::optional<PlainValue> plain_value_of(std::string_view record);
+// Checks only that the bytes are long enough to have a hash.
+std::optional<Hash128> stored_hash_of(std::string_view record);
 
 // CORRUPTION. No bytes stand for an absent key on their way to a replica, and absent under a floor is
 // deleted, on all owners: so who finds a key without any must say this.

@@ -19,6 +19,8 @@ void BackupMeter::update(const BackupProgress& now) {
     first_ = now;
     first_at_ = Clock::now();
     progress_.begin_phase();
+  } else if (!progress_.would_show()) {
+    return;  // A restore reports each key.
   }
   std::string text(now.phase);
   if (now.bytes == 0 && now.share_done == 0) return progress_.update(text, std::nullopt);

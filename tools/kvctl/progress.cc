@@ -64,9 +64,13 @@ void Progress::show_share(const std::string& done, std::optional<double> share_d
   show(bar(percent, 100), text + ")");
 }
 
+Progress::Clock::time_point Progress::due_at() const {
+  return shown_ + (terminal_ ? kBarEvery : std::chrono::milliseconds(kLineEvery));
+}
+
 bool Progress::is_due() {
   const auto now = Clock::now();
-  if (now - shown_ < (terminal_ ? kBarEvery : std::chrono::milliseconds(kLineEvery))) return false;
+  if (now < due_at()) return false;
   shown_ = now;
   return true;
 }

@@ -29,6 +29,9 @@ class Progress {
   // The same for work that is not counted in lines. `share_done` is 0 to 1, or nothing if it is unknown.
   void update(const std::string& done, std::optional<double> share_done);
 
+  // Whether an update would be shown now, or is needed for the estimate of the time left.
+  bool would_show() const { return !first_share_ || Clock::now() >= due_at(); }
+
   // The share begins at 0 again, so the time left is estimated anew.
   void begin_phase() { first_share_.reset(); }
 
@@ -42,6 +45,7 @@ class Progress {
   using Clock = std::chrono::steady_clock;
 
   void note_first(std::optional<double> share_done);
+  Clock::time_point due_at() const;
   bool is_due();
   void show_share(const std::string& done, std::optional<double> share_done);
   void show(const std::string& bar, const std::string& done);

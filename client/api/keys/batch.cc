@@ -1,17 +1,17 @@
 #include "client/api/keys/batch.h"
 
 #include <chrono>
-#include <condition_variable>
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string_view>
 #include <thread>
+#include <type_traits>
 #include <unordered_map>
 #include <utility>
 
+#include "client/api/calls/answer_queue.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/keys/batch_window.h"
 
@@ -27,34 +27,10 @@ struct BatchRequest {
   std::optional<size_t> follower = {};
 };
 
-// Carries answers from the store's thread to the caller's.
 template <class T>
-class BatchAnswers {
- public:
-  struct Answer {
-    size_t index;
-    Result<T> result;
-  };
-
-  void add(size_t index, Result<T> result) {
-    {
-      const std::lock_guard lock(mutex_);
-      answers_.push_back({index, std::move(result)});
-    }
-    added_.notify_one();
-  }
-
-  // Waits for at least one.
-  std::vector<Answer> take() {
-    std::unique_lock lock(mutex_);
-    added_.wait(lock, [this] { return !answers_.empty(); });
-    return std::exchange(answers_, {});
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable added_;
-  std::vector<Answer> answers_;
+struct BatchAnswer {
+  size_t index;
+  Result<T> result;
 };
 
 size_t answer_bytes_of(const Result<PutReceipt>&) { return 0; }
@@ -85,7 +61,8 @@ class BatchRun {
     while (!ready_.empty() || !window_.empty()) {
       fill_window();
       bool any_finished = false;
-      for (auto& answer : answers_->take()) any_finished |= on_answer(answer.index, std::move(answer.result));
+      for (auto& answer : answers_->take(window_.requests()))
+        any_finished |= on_answer(answer.index, std::move(answer.result));
       if (!any_finished && window_.empty()) std::this_thread::sleep_for(kOverloadPause);
     }
     return std::move(results_);
@@ -93,13 +70,16 @@ class BatchRun {
 
  private:
   using Clock = std::chrono::steady_clock;
+  using Answers = AnswerQueue<BatchAnswer<T>>;
 
   void fill_window() {
     while (!ready_.empty() && window_.has_room_for(requests_[ready_.front()].bytes)) {
       const size_t index = ready_.front();
       ready_.pop_front();
       window_.on_sent(requests_[index].bytes);
-      send_(index, [answers = answers_, index](Result<T> result) { answers->add(index, std::move(result)); });
+      send_(index, [answers = answers_, index](Result<T> result) {
+        answers->add({index, std::move(result)});
+      });
     }
   }
 
@@ -134,11 +114,12 @@ class BatchRun {
   const std::chrono::milliseconds timeout_;
   const Send send_;
   // Shared with the callbacks, which outlive this object if the caller's thread runs out of memory.
-  const std::shared_ptr<BatchAnswers<T>> answers_ = std::make_shared<BatchAnswers<T>>();
+  const std::shared_ptr<Answers> answers_ = std::make_shared<Answers>();
 
   std::vector<Result<T>> results_;
   std::deque<size_t> ready_;
-  BatchWindow window_;
+  BatchWindow window_{std::is_same_v<T, PutReceipt> ? BatchWindow::kRequestsMax
+                                                    : BatchWindow::kRequestsAtFirst};
   Clock::time_point last_served_ = Clock::now();
 };
 

@@ -171,7 +171,7 @@ class RestoreRun {
   Status write_keys() {
     BackupProgress progress{.phase = "restoring"};
     auto journal_due = std::chrono::steady_clock::now() + kJournalInterval;
-    return walk_selection(chain_, selection_, {}, [&](SelectedKey key) {
+    return walk_selection_spread(chain_, selection_, [&](SelectedKey key) {
       const Action action = action_for(key, progress.keys);
       progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(key.whole),
                   key.share_done};

@@ -28,7 +28,7 @@ class RestoreJournal {
   bool resumes() const { return resumes_; }
   const std::string& path() const { return path_; }
   uint64_t expiry_shift_ms() const { return expiry_shift_ms_; }
-  // How many of the selected keys are done, in the order of the backup.
+  // How many of the selected keys are done, in the order of walk_selection_spread().
   uint64_t keys_done() const { return keys_done_; }
   // Whether the key may lack some of its siblings or copies. The next run must not skip such a key.
   bool is_partial(const std::string& bucket, const std::string& key) const;

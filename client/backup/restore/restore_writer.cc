@@ -1,8 +1,6 @@
 #include "client/backup/restore/restore_writer.h"
 
 #include <algorithm>
-#include <condition_variable>
-#include <mutex>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -33,26 +31,6 @@ struct RestoreWriter::Answer {
   Status status;
   bool found = false;  // by a get
   std::optional<ExportPage> page = {};
-};
-
-class RestoreWriter::Answers {
- public:
-  void add(Answer answer) {
-    const std::lock_guard lock(mutex_);
-    answers_.push_back(std::move(answer));
-    arrived_.notify_one();
-  }
-
-  std::vector<Answer> take(Clock::time_point wait_until) {
-    std::unique_lock lock(mutex_);
-    arrived_.wait_until(lock, wait_until, [this] { return !answers_.empty(); });
-    return std::exchange(answers_, {});
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable arrived_;
-  std::vector<Answer> answers_;
 };
 
 RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options,
@@ -143,7 +121,7 @@ void RestoreWriter::send_import(uint64_t id, const Job& job) {
 
 void RestoreWriter::take_answers(Clock::time_point wait_until) {
   if (!retries_.empty()) wait_until = std::min(wait_until, retries_.begin()->first);
-  for (const Answer& answer : answers_->take(wait_until)) on_answer(answer);
+  for (const Answer& answer : answers_->take(jobs_.size() - retries_.size(), wait_until)) on_answer(answer);
   while (!retries_.empty() && retries_.begin()->first <= Clock::now())
     send(retries_.extract(retries_.begin()).mapped());
 }

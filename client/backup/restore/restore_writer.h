@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 
+#include "client/api/calls/answer_queue.h"
 #include "client/backup/request_retry.h"
 #include "client/backup/restore/restore_journal.h"
 #include "client/backup/restore/selection.h"
@@ -42,7 +43,7 @@ class RestoreWriter {
  private:
   using Clock = std::chrono::steady_clock;
   struct Answer;
-  class Answers;
+  using Answers = AnswerQueue<Answer>;
 
   struct Job {
     Action action = Action::kWrite;

@@ -1,7 +1,11 @@
 #include "client/backup/restore/selection.h"
 
+#include <deque>
+#include <numeric>
+#include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "base/text.h"
 #include "client/backup/format/slice_reader.h"
@@ -24,6 +28,64 @@ void shift_expiry(WholeKey& whole, uint64_t shift_ms) {
   for (Sibling& sibling : whole.siblings) {
     if (sibling.expires_at_ms != 0) sibling.expires_at_ms += shift_ms;
   }
+}
+
+// Reads the selected keys of some neighbouring slices whose tokens in the cluster lie in `span`.
+class SelectionReader {
+ public:
+  SelectionReader(const Chain& chain, const Selection& selection, const TokenSpan& span, uint32_t first_slice,
+                  uint32_t last_slice)
+      : chain_(chain),
+        selection_(selection),
+        moved_(moved_buckets(chain, selection)),
+        span_(span),
+        slice_(first_slice),
+        last_slice_(last_slice) {}
+
+  // Returns nothing at the end. `share_done` is left to the caller.
+  Result<std::optional<SelectedKey>> next() {
+    for (; slice_ <= last_slice_; ++slice_) {
+      if (!reader_) reader_.emplace(chain_, slice_, selection_.backups_skipped);
+      while (const LineHead* head = reader_->next()) {
+        const Position& at = head->position;
+        const auto names = selection_.buckets.find(at.bucket);
+        if (names == selection_.buckets.end() || !at.key.starts_with(selection_.prefix)) continue;
+        const uint64_t token =
+            moved_.contains(at.bucket) ? selection_.separators.token_of(names->second, at.key) : at.token;
+        if (token < span_.first || token > span_.last) continue;
+        reached_ = at.token;
+        Result<WholeKey> whole = head->is_gone() ? WholeKey{.key = at.key} : reader_->read_value();
+        if (!whole.ok()) return whole.status();
+        shift_expiry(*whole, selection_.expiry_shift_ms);
+        drop_expired_siblings(*whole, selection_.clock);
+        return std::optional(SelectedKey{names->second, token, *std::move(whole)});
+      }
+      if (!reader_->status().ok()) return reader_->status();
+      reader_.reset();
+    }
+    return std::optional<SelectedKey>();
+  }
+
+  // The token that the last key has in the backup.
+  uint64_t reached() const { return reached_; }
+
+ private:
+  const Chain& chain_;
+  const Selection& selection_;
+  const std::set<std::string> moved_;
+  const TokenSpan span_;
+  uint32_t slice_;
+  const uint32_t last_slice_;
+  std::optional<SliceReader> reader_;
+  uint64_t reached_ = 0;
+};
+
+// Each part has a file of each backup open, so a long chain is read in fewer parts.
+uint32_t parts_at_once(const Chain& chain) {
+  constexpr size_t kOpenFilesMax = 32;
+  uint32_t parts = 4;
+  while (parts > 1 && parts * chain.manifests.size() > kOpenFilesMax) parts /= 2;
+  return parts;
 }
 
 }  // namespace
@@ -57,26 +119,35 @@ void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selectio
 
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit) {
-  const std::set<std::string> moved = moved_buckets(chain, selection);
-  const TokenSpan read = moved.empty() ? span : TokenSpan{};
-  for (uint32_t slice = slice_of(read.first); slice <= slice_of(read.last); ++slice) {
-    SliceReader reader(chain, slice, selection.backups_skipped);
-    while (const LineHead* head = reader.next()) {
-      const Position& at = head->position;
-      const auto names = selection.buckets.find(at.bucket);
-      if (names == selection.buckets.end() || !at.key.starts_with(selection.prefix)) continue;
-      const uint64_t token =
-          moved.contains(at.bucket) ? selection.separators.token_of(names->second, at.key) : at.token;
-      if (token < span.first || token > span.last) continue;
-      const double share_done = share_of_span(read, at.token);
-      Result<WholeKey> whole = head->is_gone() ? WholeKey{.key = at.key} : reader.read_value();
-      if (!whole.ok()) return whole.status();
-      shift_expiry(*whole, selection.expiry_shift_ms);
-      drop_expired_siblings(*whole, selection.clock);
-      if (Status status = visit({names->second, token, *std::move(whole), share_done}); !status.ok())
-        return status;
+  const TokenSpan read = moved_buckets(chain, selection).empty() ? span : TokenSpan{};
+  SelectionReader reader(chain, selection, span, slice_of(read.first), slice_of(read.last));
+  while (true) {
+    Result<std::optional<SelectedKey>> key = reader.next();
+    if (!key.ok() || !*key) return key.status();
+    (*key)->share_done = share_of_span(read, reader.reached());
+    if (Status status = visit(**std::move(key)); !status.ok()) return status;
+  }
+}
+
+Status walk_selection_spread(const Chain& chain, const Selection& selection,
+                             const std::function<Status(SelectedKey)>& visit) {
+  const uint32_t parts = parts_at_once(chain);
+  const uint32_t slices = kSlices / parts;
+  std::deque<SelectionReader> readers;
+  for (uint32_t part = 0; part < parts; ++part)
+    readers.emplace_back(chain, selection, TokenSpan{}, part * slices, (part + 1) * slices - 1);
+  std::vector<double> shares_done(parts);  // of the whole ring
+  for (bool has_found = true; std::exchange(has_found, false);) {
+    for (uint32_t part = 0; part < parts; ++part) {
+      Result<std::optional<SelectedKey>> key = readers[part].next();
+      if (!key.ok()) return key.status();
+      const double start = static_cast<double>(part) / parts;
+      shares_done[part] = *key ? share_of_span({}, readers[part].reached()) - start : 1.0 / parts;
+      if (!*key) continue;
+      has_found = true;
+      (*key)->share_done = std::accumulate(shares_done.begin(), shares_done.end(), 0.0);
+      if (Status status = visit(**std::move(key)); !status.ok()) return status;
     }
-    if (!reader.status().ok()) return reader.status();
   }
   return {};
 }

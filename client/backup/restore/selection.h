@@ -49,6 +49,10 @@ struct SelectedKey {
 // The first error of `visit` ends the walk.
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit);
+// Visits all selected keys, from several parts of the ring in turn. In token order, the keys that are under
+// way together would all have the same owners. This order too is the same in every walk.
+Status walk_selection_spread(const Chain& chain, const Selection& selection,
+                             const std::function<Status(SelectedKey)>& visit);
 
 void drop_expired_siblings(WholeKey& whole, const SurveyedClock& clock);
 

@@ -125,7 +125,8 @@ size_t ScanRequest::records_wanted() const {
   // Without bounds, the second record shows that the token has no other key.
   const bool is_one_token =
       question_.exported && question_.exported->first_token == question_.exported->last_token;
-  return is_one_token && question_.bounds == ScanBounds() ? 2 : question_.limit - page_keys_ + 16;
+  if (is_one_token && question_.bounds == ScanBounds()) return 2;
+  return std::min(question_.limit - page_keys_, records_needed() + records_needed() / 32) + 16;
 }
 
 bool ScanRequest::is_past_range(std::string_view position) const {
@@ -381,24 +382,16 @@ void ScanRequest::on_slot(size_t position, const ScanPage& slot) {
                               slot.entries.empty() ? "" : slot.entries.front().values.front());
 }
 
-Result<ScanRequest::Copies> ScanRequest::copies_up_to(const std::string& horizon,
-                                                      const RingView& view) const {
-  Copies copies(InScanOrder{&question_.bounds});
-  for (const Part& part : parts_) {
-    for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
-      if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
-      Hash128 hash;
-      Result<Record> record = decode_record(*entry.record, hash);
-      if (!record.ok()) return corruption(cat(view.name_of(part.node), ": ", record.status().message()));
-      record->context.vector.read_marks_by(question_.retired);
-      copies[entry.storage_key].push_back({part.node, std::move(*record), hash});
-    }
+Result<ScanRequest::Rows> ScanRequest::rows_up_to(const std::string& horizon, const RingView& view) const {
+  ScanRows replies = rows_of(view);
+  for (const Part& part : parts_) replies.add(*part.reply, horizon);
+  Result<Rows> rows = replies.line_up([this](Partition partition) { return owners_asked(partition); });
+  if (!rows.ok() || got_.empty()) return rows;
+  for (ScanRow& row : *rows) {
+    if (const auto got = got_.find(row.storage_key); got != got_.end())
+      row = {.storage_key = row.storage_key, .copies = {{.record = got->second, .is_from_get = true}}};
   }
-  for (const auto& [storage_key, record] : got_) {
-    if (const auto found = copies.find(storage_key); found != copies.end())
-      found->second = {{.record = record, .is_from_get = true}};
-  }
-  return copies;
+  return rows;
 }
 
 bool ScanRequest::has_pinned_intent(const std::vector<Copy>& copies) const {
@@ -418,18 +411,20 @@ bool ScanRequest::differ(Partition partition, const std::vector<Copy>& copies, u
 }
 
 bool ScanRequest::are_equal(Partition partition, const std::vector<Copy>& copies) const {
+  if (copies.front().stands_for_all) return true;
   return copies.size() >= owners_asked(partition) &&
          std::all_of(copies.begin(), copies.end(),
                      [&](const Copy& copy) { return copy.hash == copies.front().hash; });
 }
 
-std::vector<Partition> ScanRequest::differing(const Copies& found, const RingView& view,
+std::vector<Partition> ScanRequest::differing(const Rows& found, const RingView& view,
                                               uint64_t now_ms) const {
   std::vector<Partition> partitions;
-  for (const auto& [storage_key, copies] : found) {
-    if (is_past_range(storage_key)) break;
-    const Partition partition = partition_at(storage_key, view);
-    if ((partitions.empty() || partitions.back() != partition) && differ(partition, copies, now_ms))
+  for (const ScanRow& row : found) {
+    if (row.copies.empty()) continue;
+    if (is_past_range(row.storage_key)) break;
+    const Partition partition = partition_at(row.storage_key, view);
+    if ((partitions.empty() || partitions.back() != partition) && differ(partition, row.copies, now_ms))
       partitions.push_back(partition);
   }
   return partitions;
@@ -471,14 +466,14 @@ Record ScanRequest::chosen(Partition partition, std::vector<Copy> copies, Confli
 }
 
 // Most differences in a busy group are writes under way, which no floor covers yet.
-bool ScanRequest::must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const {
+bool ScanRequest::must_audit(const Rows& found, const RingView& view, uint64_t now_ms) const {
   const auto is_unaudited = [](const Part& part) { return part.reply->unaudited; };
   if (std::none_of(parts_.begin(), parts_.end(), is_unaudited) || planted(Plant::kOverruleUnaudited))
     return false;
-  for (const auto& [storage_key, copies] : found) {
-    const Partition partition = partition_at(storage_key, view);
-    if (!differ(partition, copies, now_ms)) continue;
-    const std::vector<ReplicaGetReply> replies = replies_of(partition, copies);
+  for (const ScanRow& row : found) {
+    const Partition partition = partition_at(row.storage_key, view);
+    if (row.copies.empty() || !differ(partition, row.copies, now_ms)) continue;
+    const std::vector<ReplicaGetReply> replies = replies_of(partition, row.copies);
     const std::vector<const ReplicaGetReply*> all = pointers_to(replies);
     for (const ReplicaGetReply& reply : replies) {
       if (needs_audit(reply, all)) return true;
@@ -494,7 +489,7 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
     take_changes(horizon);
     return {};
   }
-  Result<Copies> found = copies_up_to(horizon, view);
+  Result<Rows> found = rows_up_to(horizon, view);
   if (!found.ok()) return found.status();
   const bool is_final = with_floors(view) || question_.lists_cursors ||
                         (planted(Plant::kRangeWithoutFloors) && question_.group);
@@ -519,7 +514,7 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
 
 // A round with floors covers only a few partitions, so it would take long to ask a wide window again. The
 // page takes the keys before the first difference, and floors are asked only for the differences close to it.
-Status ScanRequest::take_from_far(Copies found, const std::string& horizon,
+Status ScanRequest::take_from_far(Rows found, const std::string& horizon,
                                   const std::vector<Partition>& to_ask_again, const RingView& view,
                                   uint64_t now_ms) {
   if (!to_ask_again.empty()) {
@@ -529,7 +524,7 @@ Status ScanRequest::take_from_far(Copies found, const std::string& horizon,
     window_ = std::max(kWindow, window_ / 2);
     if (first == partition_at(position_, view)) return {};
     const std::string before = first_storage_key(first, view.ring().partitions());
-    found.erase(found.lower_bound(before), found.end());
+    std::erase_if(found, [&before](const ScanRow& row) { return row.storage_key >= before; });
     return take(std::move(found), before, view, now_ms);
   }
   const size_t keys_before = page_keys_;
@@ -543,26 +538,43 @@ Status ScanRequest::take_from_far(Copies found, const std::string& horizon,
   return status;
 }
 
-Status ScanRequest::take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
-  for (auto& [storage_key, copies] : found) {
-    if (is_past_range(storage_key)) break;
+Status ScanRequest::take(Rows found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
+  if (!question_.exported && entries_.empty()) entries_.reserve(std::min(found.size(), question_.limit));
+  for (ScanRow& row : found) {
+    if (is_past_range(row.storage_key)) break;
     if (page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax) {
       full_ = true;
       return {};
     }
     ++records_seen_;
-    if (question_.lists_cursors) {
-      list_cursor(storage_key, std::move(copies), view, now_ms);
-      position_ = storage_key;
-      continue;
-    }
-    if (Status status = take_key(storage_key, std::move(copies), view, now_ms); !status.ok()) return status;
+    const std::string_view storage_key = row.storage_key;
+    if (Status status = take_row(std::move(row), view, now_ms); !status.ok()) return status;
     position_ = storage_key;
   }
   at_end_ = horizon.empty() || is_past_range(horizon);
   position_ = horizon;
   full_ = page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax || records_seen_ >= kRecordsSeenMax ||
           ++rounds_ >= kRoundsMax;
+  return {};
+}
+
+// A plain value needs no decoding, unless the page also shows its context or its version.
+Status ScanRequest::take_row(ScanRow row, const RingView& view, uint64_t now_ms) {
+  const std::string_view storage_key = row.storage_key;
+  const bool shows_more =
+      question_.exported || question_.lists_cursors || (question_.values && question_.group);
+  if (const std::optional<PlainValue> plain = shows_more ? std::nullopt : plain_value_of(row.agreed)) {
+    const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
+    if (!parts) return {};
+    ScanEntry entry{std::string(parts->key)};
+    if (question_.values) entry.values.emplace_back(plain->value);
+    add(std::move(entry));
+    return {};
+  }
+  Result<std::vector<Copy>> copies = rows_of(view).copies_of(std::move(row));
+  if (!copies.ok()) return copies.status();
+  if (!question_.lists_cursors) return take_key(storage_key, *std::move(copies), view, now_ms);
+  list_cursor(storage_key, *std::move(copies), view, now_ms);
   return {};
 }
 
@@ -620,10 +632,9 @@ void ScanRequest::list_cursor(std::string_view storage_key, std::vector<Copy> co
   const bool is_certain =
       are_agreed && std::none_of(record.versions.begin(), record.versions.end(), has_intent);
   if (!record.has_live_value(now_ms) && (is_certain || planted(Plant::kMirrorIgnoresDisagreement))) return;
-  ScanEntry& entry = entries_.emplace_back(ScanEntry{std::string(parts->key)});
+  ScanEntry entry{std::string(parts->key)};
   if (is_certain) entry.values = {watch_cursor(place, record, now_ms)};
-  page_bytes_ += bytes_of(entry);
-  ++page_keys_;
+  add(std::move(entry));
 }
 
 Status ScanRequest::add_exported(const StorageKeyParts& parts,
@@ -657,12 +668,16 @@ Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t no
     entry.expires_at_ms = (*joined)->expires_at_ms;
     entry.entries = std::move((*joined)->entries);
   } else if (question_.values) {
-    entry.values = live_values(record, now_ms);
+    entry.values = live_values(std::move(record), now_ms);
   }
+  add(std::move(entry));
+  return {};
+}
+
+void ScanRequest::add(ScanEntry entry) {
   page_bytes_ += bytes_of(entry);
   ++page_keys_;
   entries_.push_back(std::move(entry));
-  return {};
 }
 
 ClientReply::Body ScanRequest::take_page() {

@@ -31,6 +31,7 @@
 
 #include "replication/coordinator/owner_failures.h"
 #include "replication/coordinator/reads/scan_owners.h"
+#include "replication/coordinator/reads/scan_rows.h"
 #include "replication/coordinator/reads/scanned_cut.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/request_scope.h"
@@ -145,38 +146,30 @@ class ScanRequest {
   const Part* find(NodeId node) const;
   std::string horizon() const;  // how far all have looked
   std::vector<std::string> begin_slot_reads();
-  struct Copy {
-    NodeId node;
-    Record record;
-    Hash128 hash;
-    bool is_from_get = false;
-  };
-  struct InScanOrder {
-    const ScanBounds* bounds;
-    bool operator()(std::string_view one, std::string_view other) const {
-      return bounds->precedes(one, other);
-    }
-  };
-  using Copies = std::map<std::string_view, std::vector<Copy>, InScanOrder>;  // by storage key
-  Result<Copies> copies_up_to(const std::string& horizon, const RingView& view) const;
+  using Copy = ScanCopy;
+  using Rows = std::vector<ScanRow>;
+  ScanRows rows_of(const RingView& view) const { return {view, question_.bounds, question_.retired}; }
+  Result<Rows> rows_up_to(const std::string& horizon, const RingView& view) const;
   bool has_pinned_intent(const std::vector<Copy>& copies) const;
   Record chosen(Partition partition, std::vector<Copy> copies, Conflict conflict, uint64_t now_ms) const;
   bool are_equal(Partition partition, const std::vector<Copy>& copies) const;
   bool differ(Partition partition, const std::vector<Copy>& copies, uint64_t now_ms) const;
   // The partitions in which the owners hold different copies, in order.
-  std::vector<Partition> differing(const Copies& found, const RingView& view, uint64_t now_ms) const;
-  Status take_from_far(Copies found, const std::string& horizon, const std::vector<Partition>& to_ask_again,
+  std::vector<Partition> differing(const Rows& found, const RingView& view, uint64_t now_ms) const;
+  Status take_from_far(Rows found, const std::string& horizon, const std::vector<Partition>& to_ask_again,
                        const RingView& view, uint64_t now_ms);
   std::vector<ReplicaGetReply> replies_of(Partition partition, std::vector<Copy> copies) const;
-  bool must_audit(const Copies& found, const RingView& view, uint64_t now_ms) const;
+  bool must_audit(const Rows& found, const RingView& view, uint64_t now_ms) const;
   Record resolved(Partition partition, std::vector<Copy> copies) const;
-  Status take(Copies found, const std::string& horizon, const RingView& view, uint64_t now_ms);
+  Status take(Rows found, const std::string& horizon, const RingView& view, uint64_t now_ms);
+  Status take_row(ScanRow row, const RingView& view, uint64_t now_ms);
   void take_changes(const std::string& horizon);
   Status take_key(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
                   uint64_t now_ms);
   void list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
                    uint64_t now_ms);
   Status add(const StorageKeyParts& parts, Record record, uint64_t now_ms);
+  void add(ScanEntry entry);
   Status add_exported(const StorageKeyParts& parts, const Result<std::optional<ExportedKey>>& exported);
 
   std::string position_;  // storage key up to which the page is complete
@@ -195,7 +188,7 @@ class ScanRequest {
   Partition with_floors_until_ = 0;             // partitions below are asked with floors
   bool audits_ = false;                         // The owners of the next round must check even large leaves.
   std::map<size_t, std::string> awaited_gets_;  // storage keys, or keys of slots
-  std::map<std::string, Record> got_;           // by storage key, for the whole page
+  std::map<std::string, Record, std::less<>> got_;  // by storage key, for the whole page
 
   std::vector<ScanEntry> entries_;
   std::string exported_;        // the encoded keys of an export, in place of `entries_`

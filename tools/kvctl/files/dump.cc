@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <cmath>
+#include <future>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -58,15 +60,12 @@ class DumpPages {
     return {};
   }
 
+  // `after` is empty at first, and then that of the last page. The next page is fetched ahead.
   Result<ExportPage> page_after(const std::string& after) {
     if (!scans_) {
-      Result<ExportPage> page = WholeKeys(store_).export_page({.bucket = scan_.bucket,
-                                                               .prefix = scan_.prefix,
-                                                               .after = after,
-                                                               .timeout = scan_.timeout,
-                                                               .allow_ordered = true,
-                                                               .cut = cut_ ? cut_->id() : CutId(),
-                                                               .salvage = salvages_});
+      if (!next_page_.valid()) ask_for_page(after);
+      Result<ExportPage> page = next_page_.get();
+      if (page.ok() && !page->after.empty()) ask_for_page(page->after);
       if (page.ok() && degraded_.empty()) degraded_ = page->degraded;
       // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
       if (page.status().code() != StatusCode::kInvalidArgument || !after.empty() || cut_) return page;
@@ -90,6 +89,19 @@ class DumpPages {
   const std::string& degraded() const { return degraded_; }
 
  private:
+  void ask_for_page(const std::string& after) {
+    const auto answer = std::make_shared<std::promise<Result<ExportPage>>>();
+    next_page_ = answer->get_future();
+    WholeKeys(store_).export_page({.bucket = scan_.bucket,
+                                   .prefix = scan_.prefix,
+                                   .after = after,
+                                   .timeout = scan_.timeout,
+                                   .allow_ordered = true,
+                                   .cut = cut_ ? cut_->id() : CutId(),
+                                   .salvage = salvages_},
+                                  [answer](Result<ExportPage> page) { answer->set_value(std::move(page)); });
+  }
+
   static WholeKey whole_key_from(ScanEntry entry) {
     WholeKey whole{.key = std::move(entry.key), .type = entry.type, .entries = std::move(entry.entries)};
     for (std::string& value : entry.values) whole.siblings.push_back({std::move(value)});
@@ -100,6 +112,7 @@ class DumpPages {
   ScanOptions scan_;
   const bool salvages_;
   std::unique_ptr<Cut> cut_;
+  std::future<Result<ExportPage>> next_page_;
   std::string degraded_;
   bool scans_ = false;
 };
