@@ -38,6 +38,13 @@ class Contents(TwoNodes):
         self.assertEqual(redis(self.target, ("INCR", "visits"), ("SADD", "tags", "red", "blue"), ("HLEN", "profile")),
                          [43, 1, 2])
 
+    def test_a_restore_writes_to_all_quarters_of_the_ring_at_once(self):
+        self.fill(self.source, numbered(2000, value="x" * 500))
+        self.back_up(self.source)
+        restore = self.start_slow_restore(self.target)
+        restore.kill()
+        self.assertEqual({token_of(key) >> 62 for key in self.values(self.target)}, {0, 1, 2, 3})
+
     def test_the_newest_backup_is_restored_unless_an_id_is_given(self):
         self.fill(self.source, {"kept": "1", "changed": "old", "deleted": "3"})
         first = self.back_up(self.source)

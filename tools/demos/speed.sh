@@ -203,7 +203,7 @@ step_embedded() {
   local store round pid idle=() stores=(ringkv inline_writes in_memory shared RocksDB SQLite)
   [ -x "$bin/embedded_bench" ] || refuse "$bin has no embedded_bench; run tools/install-packages benchmarks, and build that target"
   for ((round = 0; round < rounds; ++round)); do
-    for store in "${stores[@]}"; do measure_embedded times "$store"; done
+    for store in "${stores[@]}"; do measure_embedded times "$store" && measure_embedded synced "$store"; done
   done
   for store in "${stores[@]}"; do
     measure_embedded idle "$store" &
@@ -216,6 +216,11 @@ step_embedded() {
   embedded_row another '%.1f ms' "Opening and closing another"
   embedded_row put '%.1f µs' "Buffered put"
   embedded_row get '%.1f µs' "Get"
+  embedded_row synced_1 '%.0f µs' "Synced put"
+  embedded_row synced_16 '%.0f µs' "Synced puts from 16 threads, for one put"
+  embedded_row put_many '%.1f µs' "Synced batches of 1,000, for one key"
+  embedded_row scan '%.1f µs' "Scan with values, for one key"
+  embedded_row scan_ahead '%.1f µs' "That scan with \`read_ahead\`"
   embedded_row threads %.0f "Threads of the idle process"
   embedded_row memory '%.0f MB' "Its resident memory"
   embedded_row added '%.0f MB' "The store's part of that"

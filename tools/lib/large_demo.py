@@ -1,4 +1,4 @@
-"""Measures what small buckets and backups cost beside many keys, on one node with the default memory.
+"""Measures what small buckets, backups and loads cost beside many keys, on one node with the default memory.
 
 It loads two stores with values of 100 bytes, one with --keys keys and one with a tenth of them. For each operation it
 prints a claim, and at the end a table of the node's CPU time, the bytes that it read, and the elapsed time. The store

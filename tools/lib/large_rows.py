@@ -15,6 +15,7 @@ from large_store import LARGE_BUCKET, VALUE_BYTES, Store
 
 SMALL_KEYS = 1000
 REDIS_KEYS = 10
+BULK_KEYS = 100_000
 # These buckets exist before the first row, with so many keys. A row that changes its bucket has one of its own.
 SMALL_BUCKETS = {"small": SMALL_KEYS, "indexed": SMALL_KEYS, "dropped": SMALL_KEYS, "redis": REDIS_KEYS}
 BYTES_READ_MAX = 20_000_000
@@ -184,6 +185,41 @@ def increment(meter: Meter, store: Store) -> Finding:
     return counted(report["keys_written"], changed, "changed keys")
 
 
+def dump_large_bucket(meter: Meter, store: Store) -> Finding:
+    file = store.backups.with_name("dump.jsonl")
+    with meter(store):
+        store.kvctl("--bucket", LARGE_BUCKET, "dump", "--out", file)
+    with file.open("rb") as lines:
+        keys = sum(1 for _ in lines)
+    file.unlink()
+    return counted(keys, store.keys, "keys")
+
+
+def load_bucket(store: Store, bucket: str) -> None:
+    lines = "".join(json.dumps({"key": f"key:{key}", "value": "x" * VALUE_BYTES}) + "\n" for key in range(BULK_KEYS))
+    store.kvctl("--bucket", bucket, "load", "--format", "jsonl", "-", standard_input=lines)
+
+
+def load(meter: Meter, store: Store) -> Finding:
+    bucket = f"loaded-{meter.__name__}"
+    store.kvctl("bucket", "create", bucket)
+    with meter(store):
+        load_bucket(store, bucket)
+    return counted(len(store.kvctl("--bucket", bucket, "scan").splitlines()), BULK_KEYS, "keys")
+
+
+def restore(meter: Meter, store: Store) -> Finding:
+    bucket, backup = f"saved-{meter.__name__}", store.backups.with_name("one-bucket")
+    shutil.rmtree(backup, ignore_errors=True)
+    store.kvctl("bucket", "create", bucket)
+    load_bucket(store, bucket)
+    store.kvctl("--bucket", bucket, "backup", "create", backup, "--rate", "2GB")
+    with meter(store):
+        report = store.kvctl("--json", "--bucket", bucket, "restore", backup, "--into", f"{bucket}-2", "--rate", "2GB")
+    shutil.rmtree(backup)
+    return counted(json.loads(report)["written"], BULK_KEYS, "keys")
+
+
 ROWS = [
     # These rows come first, because later ones change the small buckets.
     Row("full backup, on the node", partial(full_backup, Store.measuring), bytes_read_max=None),
@@ -201,6 +237,12 @@ ROWS = [
     Row("new bucket with an index", scan_new_index),
     Row("complete usage after kill -9", partial(count_after, Store.kill), bytes_read_max=None),
     Row("complete usage after a clean stop", partial(count_after, Store.stop), bytes_read_max=None),
+    Row("dump of the large bucket, on the node", partial(dump_large_bucket, Store.measuring), bytes_read_max=None),
+    Row("dump of the large bucket, in kvctl", partial(dump_large_bucket, Store.measuring_kvctl)),
+    Row("load of 100,000 keys, on the node", partial(load, Store.measuring), bytes_read_max=None),
+    Row("load of 100,000 keys, in kvctl", partial(load, Store.measuring_kvctl)),
+    Row("restore of 100,000 keys, on the node", partial(restore, Store.measuring), bytes_read_max=None),
+    Row("restore of 100,000 keys, in kvctl", partial(restore, Store.measuring_kvctl)),
     # This row comes last, because its values would count in the others.
     Row("sweeps beside 100 MB that expire in a month", sweep),
 ]

@@ -25,10 +25,17 @@ std::string encoded(const Record& record) {
 void expect_sound(const std::string& bytes) {
   const Result<RecordHead> head = decode_record_head(bytes);
   const Result<Record> record = decode_record(bytes);
+  const std::optional<PlainValue> plain = plain_value_of(bytes);
   if (!record.ok()) {
     EXPECT_EQ(record.status().code(), StatusCode::kCorruption);
+    EXPECT_FALSE(plain);
     return;
   }
+  const Version first = record->versions.empty() ? Version() : record->versions.front();
+  ASSERT_EQ(plain.has_value(), record->versions.size() == 1 && first.kind == VersionKind::kValue &&
+                                   first.expires_at_ms == 0 && !is_proposal(first));
+  EXPECT_TRUE(!plain || (plain->value == first.value && plain->stripped == record->context.stripped));
+  EXPECT_EQ(stored_hash_of(bytes), head->hash);
   ASSERT_TRUE(head.ok());
   EXPECT_EQ(head->dots, dots_of(*record));
   EXPECT_EQ(head->context, record->context);
@@ -206,6 +213,20 @@ TEST(RecordCodec, SurvivesEveryFlippedBit) {
   }
 }
 
+TEST(RecordCodec, APlainValueIsJustWhatDecodingFinds) {
+  const std::string bytes = encoded({context({{kA, 3}, {kB, 7}}), {value({kB, 7}, "plain")}});
+  EXPECT_EQ(plain_value_of(bytes).value_or(PlainValue()).value, "plain");
+  expect_sound(bytes + "x");
+  for (size_t at = 0; at < bytes.size(); ++at) {
+    expect_sound(bytes.substr(0, at));
+    for (int bit = 0; bit < 8; ++bit) {
+      std::string flipped = bytes;
+      flipped[at] = static_cast<char>(flipped[at] ^ (1 << bit));
+      expect_sound(flipped);
+    }
+  }
+}
+
 TEST(RecordCodec, SurvivesRandomBytes) {
   for (uint64_t seed = 0; seed < 20'000; ++seed) {
     SeededRandom random(seed);
@@ -262,6 +283,7 @@ class Refused : public testing::Test {
     ASSERT_FALSE(read.ok());
     EXPECT_EQ(read.status().code(), StatusCode::kCorruption);
     EXPECT_FALSE(decode_record_head(written.bytes()).ok());
+    EXPECT_FALSE(plain_value_of(written.bytes()));
   }
 };
 

@@ -56,6 +56,18 @@ TEST_F(ScanAll, EndsWithTheErrorOfAPageThatFails) {
   EXPECT_EQ(walk(store.scan_all()), (Words{"a", "UNAVAILABLE: down"}));
 }
 
+TEST_F(ScanAll, ReadsOnePageAheadIfAsked) {
+  ScriptedStore store(
+      Replies{page({"a"}, "1"), page({}, "2"), page({"b"}, "3"), {.status = unavailable("down")}});
+  ScanRange range = store.scan_all({.read_ahead = true});
+
+  EXPECT_EQ((*range.begin())->key, "a");
+  EXPECT_EQ(store.asked.size(), 2U);
+  EXPECT_EQ(walk(std::move(range)), (Words{"a", "b", "UNAVAILABLE: down"}));
+  ASSERT_EQ(store.asked.size(), 4U);
+  EXPECT_EQ(store.request<ClientScan>(3).after, "3");
+}
+
 TEST_F(ScanAll, FetchesAPageOnlyWhenItIsReached) {
   ScriptedStore store(Replies{page({"a"}, "1")});
   ScanRange range = store.scan_all();
