@@ -88,10 +88,6 @@ func (s *Store) Atomic(ctx context.Context, entries []AtomicEntry, opts ...Optio
 		if err := e.checkOptions(); err != nil {
 			return nil, err
 		}
-		if err := checkWritable(e.key); err != nil && (e.kind == "put" || e.kind == "update") {
-			err.Index = i
-			return nil, err
-		}
 		if e.kind != "get" && e.kind != "check" {
 			kind = writing
 		}

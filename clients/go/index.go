@@ -1,6 +1,7 @@
 package ringkv
 
 import (
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"strconv"
@@ -11,6 +12,8 @@ type indexQuery struct{ name, equal string }
 
 // Index makes a scan read an index of its bucket, in the order of the index's fields. The prefix must be empty.
 // The values select the rows by the leading fields. Each is a string, an integer, a float or a bool.
+// A value with a MarshalJSON or MarshalText method is spelled by that method, as in json.Marshal.
+// Pass a pointer if the method has a pointer receiver.
 func Index(name string, equal ...any) Option {
 	if name == "" {
 		return Option{"Index", "", invalid("Index needs a name")}
@@ -45,6 +48,10 @@ func indexBound(name, parameter string, value any) Option {
 
 // spelling returns the text that encoding/json would store for a value. Sending text keeps 64-bit integers exact.
 func spelling(option string, value any) (string, error) {
+	switch value.(type) {
+	case json.Marshaler, encoding.TextMarshaler:
+		return marshalledSpelling(option, value)
+	}
 	switch v := reflect.ValueOf(value); {
 	case v.Kind() == reflect.String:
 		return v.String(), nil
@@ -60,6 +67,22 @@ func spelling(option string, value any) (string, error) {
 		}
 	}
 	return "", invalid("%s takes strings, finite numbers and bools, not the %T %v", option, value, value)
+}
+
+func marshalledSpelling(option string, value any) (string, error) {
+	encoded, err := json.Marshal(value)
+	if err != nil {
+		return "", failure(ErrInvalidArgument, "%s can't marshal its %T: %v", option, value, err).because(err)
+	}
+	switch encoded[0] {
+	case '{', '[', 'n':
+		return "", invalid("%s takes strings, finite numbers and bools, but the %T marshals as %s", option, value, encoded)
+	case '"':
+		var text string
+		err = json.Unmarshal(encoded, &text)
+		return text, err
+	}
+	return string(encoded), nil
 }
 
 // An indexChange without fields drops the index.

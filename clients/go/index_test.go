@@ -2,17 +2,51 @@ package ringkv
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"math"
 	"net/http"
 	"testing"
+	"time"
 )
 
 func TestValuesHaveTheSpellingOfJSON(t *testing.T) {
 	got := Index("i", LWW, int8(-1), uint64(math.MaxUint64), float32(0.1), 1e21, false).value
 	if want := (indexQuery{"i", `["lww","-1","18446744073709551615","0.1","1e+21","false"]`}); got != want {
 		t.Errorf("got %v", got)
+	}
+}
+
+type status int
+
+func (s status) MarshalText() ([]byte, error) {
+	if s != 1 {
+		return nil, errors.New("no such status")
+	}
+	return []byte("<open>"), nil
+}
+
+type level string
+
+func (*level) MarshalJSON() ([]byte, error) { return []byte(" 2.50 "), nil }
+func (*level) MarshalText() ([]byte, error) { return []byte("ignored"), nil }
+
+func TestAValueThatMarshalsItselfHasThatSpelling(t *testing.T) {
+	high := level("high")
+	for value, want := range map[any]string{status(1): "<open>", &high: "2.50", high: "high",
+		time.Unix(0, 0).UTC(): "1970-01-01T00:00:00Z"} {
+		if Index("i", value) != Index("i", want) || StartValue(value) != StartValue(want) {
+			t.Errorf("got %v, want %q", Index("i", value).value, want)
+		}
+	}
+}
+
+func TestAValueMustMarshalAsAScalar(t *testing.T) {
+	for _, value := range []any{status(2), (*level)(nil), json.RawMessage("{}"), json.RawMessage("[1]")} {
+		if text, err := spelling("Index", value); !errors.Is(err, ErrInvalidArgument) {
+			t.Errorf("%#v: got %q and %v", value, text, err)
+		}
 	}
 }
 

@@ -6,15 +6,17 @@ import (
 	"net/http"
 )
 
-// KeyBytesMax is the longest key that this client stores. No delete could fit a longer key into the 32 KiB of an HTTP
+// KeyBytesMax is the longest key that Store.Put takes. No delete could fit a longer key into the 32 KiB of an HTTP
 // request's head. The URL, the token, the bucket and the options share that space.
+// Updates and atomic writes carry their keys in the body, and take longer ones.
 const KeyBytesMax = 24_470
 
 func checkWritable(key string) *Error {
 	if len(key) <= KeyBytesMax {
 		return nil
 	}
-	return failure(ErrTooLarge, "this client stores keys of at most %d bytes, and this one has %d", KeyBytesMax, len(key))
+	return failure(ErrTooLarge, "a put takes keys of at most %d bytes, and this one has %d; use Update or Atomic",
+		KeyBytesMax, len(key))
 }
 
 // Get reads a key. An absent key is no error: its entry has no values.

@@ -34,6 +34,7 @@ type Config struct {
 type Store struct {
 	config    Config
 	transport *http.Transport
+	singleUse *http.Transport // It opens a connection for each request.
 	endpoints []*endpoint
 	clientID  uint64
 
@@ -76,9 +77,11 @@ func Connect(urls []string, config Config) (*Store, error) {
 	s := &Store{
 		config:    config,
 		transport: newTransport(security, config.TryTimeout),
+		singleUse: newTransport(security, config.TryTimeout),
 		clientID:  randomBits(),
 		calls:     map[context.Context]context.CancelFunc{},
 	}
+	s.singleUse.DisableKeepAlives = true
 	s.closing, s.beginClosing = context.WithCancel(context.Background())
 	for _, address := range urls {
 		node, err := newEndpoint(address, config.Token != "" || config.CA != nil)

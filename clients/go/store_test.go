@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"sync"
 	"testing"
 	"time"
 )
@@ -275,5 +276,23 @@ func TestChangeExistingHasOneDeadline(t *testing.T) {
 	})
 	if err := db.CreateBucket(context.Background(), "b", BucketConfig{R: 1, ChangeExisting: true}); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestAChangeOfABucketAvoidsAConnectionThatTheNodeIsClosing(t *testing.T) {
+	var used sync.Map
+	oncePerConnection := func(w http.ResponseWriter, r *http.Request) {
+		if _, isReused := used.LoadOrStore(r.RemoteAddr, true); isReused {
+			hangUp(w, r)
+		}
+		acknowledge(w, r)
+	}
+	db, _ := serve(t, oncePerConnection, oncePerConnection, oncePerConnection, oncePerConnection)
+	ctx := context.Background()
+	for i, err := range []error{writes["put"](db), db.CreateBucket(ctx, "b", BucketConfig{}),
+		db.ChangeBucket(ctx, "b", R(1)), db.DropBucket(ctx, "b")} {
+		if err != nil {
+			t.Errorf("call %d gave %v", i, err)
+		}
 	}
 }

@@ -37,7 +37,7 @@ func newTransport(security *tls.Config, tryTimeout time.Duration) *http.Transpor
 		TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
 		DisableCompression:  true,
 		MaxIdleConnsPerHost: 256,
-		IdleConnTimeout:     30 * time.Second, // A node closes an idle connection after 60 seconds.
+		IdleConnTimeout:     30 * time.Second, // By default, a node closes an idle connection after 60 seconds.
 	}
 }
 
@@ -70,6 +70,14 @@ func isUntrusted(err error) bool {
 		errors.As(err, &x509.CertificateInvalidError{}) || errors.As(err, &tls.RecordHeaderError{})
 }
 
+// transportFor keeps a request that can't be repeated away from the idle connections, which the node may be closing.
+func (s *Store) transportFor(r *request) *http.Transport {
+	if r.kind == administering {
+		return s.singleUse
+	}
+	return s.transport
+}
+
 // exchange sends the request once. It decodes a successful response into r.result.
 func (s *Store) exchange(ctx context.Context, url string, r *request, id string) answer {
 	var connected atomic.Bool
@@ -92,7 +100,7 @@ func (s *Store) exchange(ctx context.Context, url string, r *request, id string)
 	if s.config.Token != "" {
 		out.Header.Set("Authorization", "Bearer "+s.config.Token)
 	}
-	response, err := s.transport.RoundTrip(out)
+	response, err := s.transportFor(r).RoundTrip(out)
 	if err != nil {
 		return broken(err)
 	}

@@ -88,9 +88,6 @@ func (s *Store) Update(ctx context.Context, key string, ops []Operation, opts ..
 	if err := checkOptions("Update", opts, writeOptions); err != nil {
 		return UpdateResult{}, err
 	}
-	if err := checkWritable(key); err != nil {
-		return UpdateResult{}, err
-	}
 	var got struct {
 		UpdateResult
 		Results []wireNumber

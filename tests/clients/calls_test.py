@@ -187,10 +187,23 @@ class Calls(TestCase):
         bad, good = db("put_many", items=[{"key": key, "value": b""} for key in (b"", keys[0])])
         self.assertEqual((bad["error"]["code"], good.get("error")), ("INVALID_ARGUMENT", None))
 
+    @with_each(HTTP_CLIENTS)
+    def test_updates_and_atomic_writes_carry_the_longest_keys(self, db):
+        key, bucket = b"k" * 65_535, f"{db.client}-longest"
+        db("create_bucket", name=bucket, conflict="consistent", bucket=None)
+        db("atomic", entries=[{"op": "put", "key": key, "value": b"1"}], bucket=bucket)
+        self.assertEqual(db("increment", key=key, amount=1, bucket=bucket), "2")
+        db("atomic", entries=[{"op": "update", "key": key, "operations": [{"op": "increment", "amount": 1}]}],
+           bucket=bucket)
+        self.assertEqual(values_of(db("atomic", entries=[{"op": "get", "key": key}], bucket=bucket)[0]), [b"3"])
+        self.assertEqual(db("update", key=key, operations=[{"op": "delete"}], bucket=bucket), ["1"])
+        with self.assert_error("TOO_LARGE", outcome="failed"):
+            db("put", key=key[:24_471], value=b"", bucket=bucket)
+
     @with_each(CLIENTS)
-    def test_a_client_uses_long_keys_and_refuses_those_that_it_could_never_delete(self, db):
+    def test_a_client_uses_long_keys_and_refuses_those_above_the_limit(self, db):
         key = b"long/".ljust(24_000 if db.client in HTTP_CLIENTS else 65_535, b"\xff")
-        too_long = key.ljust(24_470, b"!") + b"!"
+        too_long = key.ljust(65_536, b"!")
         unordered = f"{db.client}-long"  # An ordered bucket has a lower limit.
         db("create_bucket", name=unordered, conflict="consistent", bucket=None)
         for call, arguments in (("put", {"key": too_long, "value": b""}), ("increment", {"key": too_long}),

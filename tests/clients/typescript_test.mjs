@@ -6,7 +6,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { createRequire } from "node:module";
 import { test } from "node:test";
-import { connect, FailedError, LockLostError, Operation } from "ringkv";
+import { connect, connectWithCredentials, FailedError, LockLostError, Operation } from "ringkv";
 
 const db = connect(process.env.RINGKV_URL ?? "", { bucket: "typescript", timeout: 60_000 });
 
@@ -58,7 +58,7 @@ await test("every call refuses an option that it doesn't take", async () => {
     () => db.put(key, "v", wrong), () => db.delete(key, wrong), () => db.increment(key, 1, wrong),
     () => db.update(key, [Operation.set("v")], wrong), () => db.modify(key, () => "v", wrong),
     () => db.getMany([key], wrong), () => db.putMany([], wrong), () => db.putMany([{ key, value: "v", ...wrong }]),
-    () => db.changeBucket(key, wrong), () => db.dropBucket(key, wrong),
+    () => db.changeBucket(key, wrong), () => db.dropBucket(key, wrong), () => connectWithCredentials(key, wrong),
     () => db.scan(key, wrong), () => db.watch(key, wrong), () => db.lock(key, wrong),
     () => db.mirror("misspelled/", wrong), () => mirror.changes({ wait: 0, ...wrong }),
     () => db.atomic([{ op: "get", key }], wrong), () => db.atomic([{ op: "put", key, value: "v", ...wrong }]),
@@ -188,6 +188,21 @@ await test("a success that comes from no node leaves a write unknown", async () 
   const url = `http://${await addressOf(server)}`;
   const other = connect(url);
   await assert.rejects(other.put("k", "v", PATIENT), { outcome: "unknown" });
+});
+
+await test("a change of a bucket avoids a connection that the node is closing", async () => {
+  const used = new WeakSet();
+  const server = http.createServer(({ socket }, response) => {
+    if (used.has(socket)) return void socket.destroy();
+    used.add(socket);
+    response.end('{"key_b64": ""}');
+  });
+  const other = connect(`http://${await addressOf(server)}`, PATIENT);
+  await other.get("k");
+  await other.createBucket("b");
+  await other.changeBucket("b", { r: 1 });
+  await other.dropBucket("b");
+  await other.close();
 });
 
 await test("a lock outlasts a node's full or damaged disk", async () => {

@@ -1,6 +1,6 @@
 import type { Call } from "./call";
 import type { Cluster } from "./cluster";
-import { base64, type Bytes, condition, duration, optional, writable } from "./encoding";
+import { base64, type Bytes, condition, duration, optional } from "./encoding";
 import type { Request } from "./endpoint";
 import type { Operation } from "./operations";
 import { checkOptions } from "./option-names";
@@ -34,7 +34,7 @@ interface AtomicJson {
   results: (EntryJson | UpdateJson)[];
 }
 
-function jsonOf(entry: AtomicEntry, index: number) {
+function jsonOf(entry: AtomicEntry) {
   checkOptions(entry, {
     op: true, key: true, bucket: true, ifRevision: true,
     ...(entry.op === "put" && { value: true, ttl: true }),
@@ -43,7 +43,7 @@ function jsonOf(entry: AtomicEntry, index: number) {
   return {
     op: entry.op,
     bucket: entry.bucket,
-    key_b64: base64("key", entry.op === "put" || entry.op === "update" ? writable(entry.key, index) : entry.key),
+    key_b64: base64("key", entry.key),
     if_revision: condition(entry.ifRevision),
     ...(entry.op === "put" && { value_b64: base64("value", entry.value), ttl: optional(duration, "ttl", entry.ttl) }),
     ...(entry.op === "update" && { ops: entry.operations, keep_going: entry.keepGoing }),

@@ -168,7 +168,7 @@ export class Cluster {
   /** Sends a write without an id, and so gives up at the first unknown outcome. */
   async writeOnce<T>(call: Call, request: Request): Promise<T> {
     checkMayBegin(call);
-    const tries = new Tries(this, call, request);
+    const tries = new Tries(this, call, { ...request, needsNewConnection: true });
     for (;;) {
       const answer = await tries.send<T>({ isLast: true });
       if (!answer.error) return answer.json;

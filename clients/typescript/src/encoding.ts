@@ -16,12 +16,12 @@ export function bytesOf(name: string, bytes: Bytes): Buffer {
   throw new TypeError(`${name} must be a string or a Uint8Array, not ${typeof bytes}`);
 }
 
-/** Refuses to store a key that this client could not read. `index` names the entry of an atomic write. */
-export function writable(key: Bytes, index?: number): Buffer {
+/** Refuses a key that is too long for a put. Updates and atomic writes carry keys in the body, and take longer ones. */
+export function writable(key: Bytes): Buffer {
   const bytes = bytesOf("key", key);
   if (bytes.length <= KEY_BYTES_MAX) return bytes;
-  const message = `this client stores keys of at most ${KEY_BYTES_MAX} bytes, and this one has ${bytes.length}`;
-  throw new FailedError("TOO_LARGE", message, { index });
+  const message = `a put takes keys of at most ${KEY_BYTES_MAX} bytes, and this one has ${bytes.length}`;
+  throw new FailedError("TOO_LARGE", `${message}; use update or atomic`);
 }
 
 export const base64 = (name: string, bytes: Bytes): string => bytesOf(name, bytes).toString("base64");

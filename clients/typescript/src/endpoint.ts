@@ -25,6 +25,8 @@ export interface Request {
   body?: Buffer | string;
   /** Long polls and locks take no slot. */
   unqueued?: boolean;
+  /** The request can't be repeated, so it avoids the idle connections, which the node may be closing. */
+  needsNewConnection?: boolean;
 }
 
 export interface Response {
@@ -52,6 +54,7 @@ export class Endpoint {
   readonly #authorization?: string;
   readonly #transport: typeof http | typeof https;
   readonly #agent: http.Agent;
+  readonly #singleUseAgent: http.Agent;
   #boot = ANY_BOOT;
   #anyBootUntil = 0;
   #gaveUpAt = 0;
@@ -74,6 +77,7 @@ export class Endpoint {
     }
     if (token) this.#authorization = `Bearer ${headerText("token", token.trim())}`;
     this.#agent = new this.#transport.Agent({ keepAlive: true, timeout: IDLE_MS, ca });
+    this.#singleUseAgent = new this.#transport.Agent({ keepAlive: false, ca });
   }
 
   /** The boot to name in a new operation id. */
@@ -133,6 +137,7 @@ export class Endpoint {
 
   close(): void {
     this.#agent.destroy();
+    this.#singleUseAgent.destroy();
   }
 
   #noteBoot(boot: unknown): void {
@@ -158,7 +163,7 @@ export class Endpoint {
       method: request.method,
       path: `${this.#basePath}${request.path}?${query.join("&")}`,
       headers,
-      agent: this.#agent,
+      agent: request.needsNewConnection ? this.#singleUseAgent : this.#agent,
       maxHeaderSize: 65_536, // A context can exceed Node's default.
     };
   }

@@ -1,5 +1,6 @@
 /// <reference types="node" preserve="true" />
 export type { AtomicEntry, EntryOptions, EntryResult } from "./atomic";
+export { connectWithCredentials } from "./credentials";
 export type { Bytes, Integer } from "./encoding";
 export { ConditionFailedError, FailedError, LockLostError, RingkvError, UnknownOutcomeError } from "./errors";
 export type { Code } from "./errors";

@@ -57,7 +57,7 @@ export async function update(
   cluster: Cluster, call: Call, key: Bytes, ops: readonly Operation[], options: UpdateOptions,
 ): Promise<UpdateResult> {
   const { w, durability, primary, scope, ifRevision, keepGoing } = options;
-  const key_b64 = base64("key", writable(key));
+  const key_b64 = base64("key", key);
   const body = JSON.stringify({ key_b64, ops, if_revision: condition(ifRevision), keep_going: keepGoing });
   const request: Request = { method: "POST", path: "/v1/update", query: { w, durability, primary, scope }, body };
   const json = await cluster.write<UpdateJson>(call, request, options.operationId);

@@ -6,6 +6,7 @@ import type * as options from "./options";
 export type Names<T> = Record<keyof T, true>;
 
 export const CONNECT: Names<options.ConnectOptions> = { token: true, ca: true, bucket: true, timeout: true };
+export const CREDENTIALS: Names<options.CredentialsOptions> = { urls: true, bucket: true, timeout: true };
 export const CALL: Names<options.CallOptions> = { bucket: true, timeout: true, signal: true };
 export const GET: Names<options.GetOptions> = { ...CALL, r: true, scope: true };
 export const ATOMIC: Names<options.AtomicOptions> = { ...CALL, operationId: true };

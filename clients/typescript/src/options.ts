@@ -11,6 +11,11 @@ export interface ConnectOptions {
   timeout?: number;
 }
 
+export interface CredentialsOptions extends Omit<ConnectOptions, "token" | "ca"> {
+  /** Replaces the file's URLs. A file from before release 0.6.0 has none. */
+  urls?: string | URL | readonly (string | URL)[];
+}
+
 export interface CallOptions {
   bucket?: string;
   /** Milliseconds for the call with all its tries. Scans, watches and locks apply it to each request. */

@@ -25,9 +25,9 @@ export interface Scan extends AsyncGenerator<Entry, void> {
   /**
    * Give it as `after` to a later scan of the same range. It is exact after `limit` keys, and undefined if the range
    * has ended. If you leave the loop earlier, it repeats the keys of the present page, unless the scan reads an index.
-   * `follow` has no cursor.
+   * `follow` has no cursor. The property is optional, so that a test's fake of `scan` can return a plain generator.
    */
-  readonly cursor: string | undefined;
+  readonly cursor?: string | undefined;
 }
 
 /** Returns a function that fetches the next page, with at most `limit` keys. */

@@ -52,6 +52,7 @@ type request struct {
 	Amount      *int64   `json:",string"`
 	IfRevision  *uint64  `json:"if_revision,string"`
 	OperationID *string  `json:"operation_id"`
+	Credentials *string  `json:"credentials_file"`
 	CAFile      string   `json:"ca_file"`
 	OrderedBy   string   `json:"ordered_by"`
 	KeysOnly    bool     `json:"keys_only"`
@@ -271,6 +272,10 @@ func tasks() int {
 
 func (r request) connect() (err error) {
 	config := ringkv.Config{Token: r.Token, Timeout: ms(or(r.Timeout, 0))}
+	if r.Credentials != nil {
+		db, err = ringkv.ConnectWithCredentials(*r.Credentials, r.Addresses, config)
+		return err
+	}
 	if r.CAFile != "" {
 		if config.CA, err = os.ReadFile(r.CAFile); err != nil {
 			return err

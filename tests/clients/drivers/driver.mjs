@@ -1,7 +1,7 @@
 // Drives the TypeScript package for the harness. ../README.md has the protocol.
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { connect, DELETE, KEEP, Operation, RingkvError } from "ringkv";
+import { connect, connectWithCredentials, DELETE, KEEP, Operation, RingkvError } from "ringkv";
 
 let db;
 let runs = 0;
@@ -75,8 +75,10 @@ const batchOf = (convert) => (results) => results.map((each) => (
   each instanceof Error ? { error: errorOf(each) } : convert(each)));
 
 const calls = {
-  connect({ addresses, token, ca_file }, { timeout }) {
-    db = connect(addresses, { token, timeout, ca: ca_file ? readFileSync(ca_file) : undefined });
+  connect({ addresses, token, ca_file, credentials_file }, { timeout }) {
+    const urls = addresses.length ? addresses : undefined;
+    if (credentials_file !== undefined) db = connectWithCredentials(credentials_file, { urls, timeout });
+    else db = connect(addresses, { token, timeout, ca: ca_file ? readFileSync(ca_file) : undefined });
   },
   close: () => db.close(),
   create_bucket: ({ name }, options) => db.createBucket(name, { ...options, bucket: undefined }),
