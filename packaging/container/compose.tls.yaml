@@ -6,9 +6,6 @@ x-node: &node
   restart: unless-stopped
   # A node takes up to 30 seconds to finish its requests.
   stop_grace_period: 40s
-  # The image's own check has no token. This one proves the node's key instead.
-  healthcheck:
-    test: ["CMD", "kvctl", "--data", "/var/lib/ringkv/data", "health"]
   # A node's name is its host name.
   environment:
     RINGKV_BOOTSTRAP_EXPECT: "3"

@@ -7,8 +7,6 @@ x-node: &node
   restart: unless-stopped
   # A node takes up to 30 seconds to finish its requests.
   stop_grace_period: 40s
-  healthcheck:
-    test: ["CMD", "kvctl", "health"]
   # A node's name is its host name.
   environment:
     RINGKV_BOOTSTRAP_EXPECT: "3"

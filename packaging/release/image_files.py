@@ -59,7 +59,8 @@ def certificate_authorities(root: Path) -> File:
 def root_files(contents: Contents) -> Entries:
     root = debian_root(contents.architecture)
     licenses = contents.licenses(*image_packages(contents.architecture))
-    programs = contents.stripped_programs() | {"start-node": executable(CONTAINER / "start-node")}
+    scripts = {name: executable(CONTAINER / name) for name in ("start-node", "check-node")}
+    programs = contents.stripped_programs() | scripts
     users = f"root:x:0:0::/:/bin/sh\nringkv:x:{USER}:{USER}::/var/lib/ringkv:/bin/nologin\n"
     return below("bin", shell(root)) | below("usr/local/bin", programs) | below("usr/share/doc/ringkv", licenses) | {
         **restic(root, contents.architecture.machine),

@@ -1,4 +1,4 @@
-"""The container's start-up script, run directly with the settings of the Compose files. No container engine is used."""
+"""The container's scripts, run directly with the settings of the Compose files. No container engine is used."""
 import http.client
 import json
 import os
@@ -20,7 +20,8 @@ from connections import Connection  # noqa: E402
 CONTAINER = ROOT / "packaging/container"
 START = CONTAINER / "start-node"
 NODES = ("n1", "n2", "n3")
-PATH = {"PATH": f"{BIN}:{os.environ['PATH']}"}
+PATH = {"PATH": f"{BIN}:{CONTAINER}:{os.environ['PATH']}"}
+HEALTH_CHECK = json.loads((CONTAINER / "image.json").read_text())["Healthcheck"]["Test"][1:]
 
 
 def compose_services(file="compose.yaml"):
@@ -38,6 +39,11 @@ def environment_of(service, **shell):
 
 def start_node(*words, **variables):
     return subprocess.run([START, *words], env=PATH | variables, capture_output=True, text=True, timeout=WAIT_S)
+
+
+def passes_health_check(process, variables):
+    """`process` stands for the container's first process."""
+    return start_node(*HEALTH_CHECK, str(process.pid), **variables).returncode == 0
 
 
 class Settings(unittest.TestCase):
@@ -90,12 +96,52 @@ class Settings(unittest.TestCase):
         self.assertRegex(start_node("kvctl", "--version").stdout, "^kvctl ")
 
 
+class HealthCheck(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.data = str(self.folder / "the data")
+        peer, client = (f"127.0.0.1:{port}" for port in free_ports(2))
+        self.variables = {"HOSTNAME": "127.0.0.1", "RINGKV_NAME": "n1", "RINGKV_CLIENT": client, "RINGKV_NODE": client,
+                          "RINGKV_LOG": "error"}
+        self.with_tls = ("--tls", "--bootstrap", "--replicas", "1", "--peer", peer, "--advertise-peer", peer)
+
+    def configuration(self, text):
+        (self.folder / "kvnode.toml").write_text(text)
+        return str(self.folder / "kvnode.toml")
+
+    def check(self, *command, **variables):
+        variables = self.variables | variables
+        with subprocess.Popen(command, env=PATH | variables, stdout=subprocess.DEVNULL) as node:
+            try:
+                wait_until(lambda: passes_health_check(node, variables), "the health check to pass")
+            finally:
+                node.terminate()
+            os.waitid(os.P_PID, node.pid, os.WEXITED | os.WNOWAIT)  # The process keeps its id.
+            self.assertFalse(passes_health_check(node, variables))
+
+    def test_it_needs_no_token_with_tls(self):
+        self.check(START, *self.with_tls, RINGKV_DATA=self.data)
+
+    def test_it_finds_the_directory_of_a_flag(self):
+        self.check(START, *self.with_tls, "--data", self.data)
+
+    def test_it_finds_the_directory_of_a_configuration_file(self):
+        self.check(START, "--config", self.configuration(f'data = "{self.data}"'), *self.with_tls)
+
+    def test_it_finds_the_flags_behind_an_init_process(self):
+        self.check("timeout", "--foreground", "600", START, f"--data={self.data}", *self.with_tls)
+
+    def test_it_reaches_a_node_in_memory(self):
+        self.check(START, "--config", self.configuration(""), "--dev", "--in-memory")
+
+
 class ThreeNodes(unittest.TestCase):
     """Loopback ports stand for the containers' addresses, and folders for their volumes."""
 
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.services = compose_services()
+        self.started = {}
         containers = [f"{name}:{port}" for name in NODES for port in (7400, 7401, 7402, 7403)]
         self.address = {inside: f"127.0.0.1:{port}" for inside, port in zip(containers, free_ports(len(containers)))}
 
@@ -109,13 +155,15 @@ class ThreeNodes(unittest.TestCase):
     def start(self, name, *flags, host="127.0.0.1", **shell):
         variables = {key: self.outside(name, value)
                      for key, value in environment_of(self.services[name], **shell).items()}
-        node = subprocess.Popen([START, *flags], stdout=subprocess.DEVNULL, env=PATH | variables | {
+        variables |= {
             "HOSTNAME": host, "RINGKV_NAME": self.services[name]["hostname"],
             "RINGKV_DATA": self.outside(name, "/var/lib/ringkv/data"), "RINGKV_BOOTSTRAP_WAIT": "0s",
             "RINGKV_PEER": self.address[f"{name}:7400"], "RINGKV_CLIENT": self.address[f"{name}:7401"],
             "RINGKV_JOIN": ",".join(self.address[peer] for peer in variables["RINGKV_JOIN"].split(",")),
             "RINGKV_HTTP": self.address[f"{name}:7403"], "RINGKV_RESP": self.address[f"{name}:7402"],
-            "RINGKV_LOG": "error"})
+            "RINGKV_LOG": "error", "RINGKV_NODE": self.address[f"{name}:7401"]}
+        node = subprocess.Popen([START, *flags], stdout=subprocess.DEVNULL, env=PATH | variables)
+        self.started[name] = (node, variables)
         self.addCleanup(node.wait)
         self.addCleanup(node.kill)
         return node
@@ -125,11 +173,13 @@ class ThreeNodes(unittest.TestCase):
                           RINGKV_NODE=self.address.get(f"{name}:7401", ""))
 
     def is_healthy(self, name):
-        return self.run_in(name, *self.services[name]["healthcheck"]["test"][1:]).returncode == 0
+        self.assertNotIn("healthcheck", self.services[name])
+        return passes_health_check(*self.started[name])
 
     def test_they_form_a_cluster_and_keep_its_data_when_they_are_recreated(self):
+        nodes = [self.start("n1")]
         self.assertFalse(self.is_healthy("n1"))
-        nodes = [self.start(name) for name in NODES]
+        nodes += [self.start(name) for name in ("n2", "n3")]
         wait_until(lambda: all(map(self.is_healthy, NODES)), "three healthy nodes")
         self.assertEqual(self.run_in("n1", "kvctl", "wait", "joined").returncode, 0)
         self.assertEqual(self.run_in("n1", "kvctl", "put", "greeting", "hello", "--w", "3").returncode, 0)
