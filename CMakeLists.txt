@@ -28,7 +28,7 @@ option(RINGKV_WERROR "Treat compiler warnings as errors" ${strict})
 option(RINGKV_STATIC_DEPENDENCIES "Link the static library with the archives of RocksDB and Protobuf, where they exist"
   ${PROJECT_IS_TOP_LEVEL})
 option(RINGKV_UNITY_BUILD "Join several sources in each translation unit" ON)
-option(RINGKV_LARGE_UNITS "Make a few large units instead of one for each folder; a compiler then needs about 3 GB" OFF)
+option(RINGKV_LARGE_UNITS "Make a few large units instead of one for each folder; a compiler then needs about 3.5 GB" OFF)
 if(NOT RINGKV_UNITY_BUILD)
   set(RINGKV_LARGE_UNITS OFF)
 endif()
