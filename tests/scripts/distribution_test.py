@@ -39,6 +39,15 @@ class Distributions(unittest.TestCase):
                                    ". tools/lib/distribution.sh; require_debian_family; is_debian_12 || echo newer")
                 self.assertEqual((answer.stdout, answer.stderr), ("newer\n", ""))
 
+    def test_a_new_system_gets_make_for_the_default_generator_of_cmake(self):
+        with tempfile.TemporaryDirectory() as folder:
+            for name, script in (("dpkg-query", "exit 1"), ("apt-get", 'echo "$@"'), ("sudo", 'exec "$@"')):
+                pathlib.Path(folder, name).write_text(f"#!/bin/sh\n{script}\n")
+                pathlib.Path(folder, name).chmod(0o755)
+            answer = on_system('ID=debian\nVERSION_ID="13"\n', "env", f"PATH={folder}:{os.environ['PATH']}",
+                               "tools/install-packages")
+        self.assertRegex(answer.stderr, r"(?m)^install .* make ")
+
 
 if __name__ == "__main__":
     unittest.main()

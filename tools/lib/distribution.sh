@@ -15,11 +15,11 @@ require_debian_family() {
     debian:9\ * | debian:1[01]\ * | ubuntu:1* | ubuntu:2[0-2]*) echo "packages: the RocksDB of $name is too old." >&2 ;;
     debian:* | ubuntu:* | *\ debian\ * | *\ ubuntu\ *) return ;;
     fedora:*)
-      command="sudo dnf install gcc-c++ cmake ninja-build git rocksdb-devel protobuf-devel protobuf-compiler openssl-devel"
+      command="sudo dnf install gcc-c++ cmake ninja-build make git rocksdb-devel protobuf-devel protobuf-compiler openssl-devel"
       command+=" boost-devel spdlog-devel json-devel xxhash-devel cli11-devel tomlplusplus-devel jemalloc-devel"
       command+=" zlib-devel libzstd-devel compat-lua-devel libcsv-devel" ;;
     arch:* | *\ arch\ *)
-      command="sudo pacman -S --needed gcc cmake ninja git rocksdb protobuf openssl boost spdlog nlohmann-json xxhash"
+      command="sudo pacman -S --needed gcc cmake ninja make git rocksdb protobuf openssl boost spdlog nlohmann-json xxhash"
       command+=" cli11 tomlplusplus jemalloc zlib zstd lua51" ;;
   esac
   cat >&2 <<TEXT
