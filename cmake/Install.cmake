@@ -30,3 +30,11 @@ install(TARGETS ${static_libraries} EXPORT ringkvTargets ARCHIVE COMPONENT stati
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(EXPORT ringkvTargets NAMESPACE ringkv:: DESTINATION ${package_folder} COMPONENT static)
 install(FILES cmake/ringkvDependencies.cmake DESTINATION ${package_folder} COMPONENT static)
+
+if(PROJECT_IS_TOP_LEVEL AND (RINGKV_QUICK_BUILD OR CMAKE_BUILD_TYPE STREQUAL Debug))
+  install(CODE [[message(NOTICE
+    "Warning: this build of ringkv is meant for trying and testing, and is slower than the fully optimised one.\n"
+    "To install that one, run these commands in the checkout:\n"
+    "  tools/build --preset dist\n"
+    "  cmake --install build/dist-tree")]] ALL_COMPONENTS)
+endif()

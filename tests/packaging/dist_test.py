@@ -1,4 +1,7 @@
-"""The preset dist, from which all that people deploy is built, is optimised throughout and has no planted faults."""
+"""The preset dist, from which all that people deploy is built, is optimised throughout and has no planted faults.
+
+The preset simulator adds those faults, for the packaged kvsim.
+"""
 import json
 import pathlib
 import re
@@ -13,14 +16,31 @@ TREE = ROOT / "build/dist-tree"
 
 
 class Options(unittest.TestCase):
+    def configure(self, preset):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        subprocess.check_output(["cmake", "--preset", preset, "-B", folder, "-DRINGKV_BUILD_TESTS=OFF"], cwd=ROOT)
+        return pathlib.Path(folder)
+
+    def options_of(self, preset):
+        units = json.loads((self.configure(preset) / "compile_commands.json").read_text())
+        return {tuple(re.findall(r" (-[Og]\S*|-DRINGKV_PLANTS)", unit["command"])) for unit in units}
+
     def test_each_unit_has_o2_and_debug_information_and_no_planted_faults(self):
         for preset in ("dist", "profiled"):
-            with self.subTest(preset), tempfile.TemporaryDirectory() as folder:
-                subprocess.check_output(["cmake", "--preset", preset, "-B", folder, "-DRINGKV_BUILD_TESTS=OFF"],
-                                        cwd=ROOT)
-                units = json.loads(pathlib.Path(folder, "compile_commands.json").read_text())
-                options = {tuple(re.findall(r" (-[Og]\S*|-DRINGKV_PLANTS)", unit["command"])) for unit in units}
-                self.assertEqual(options, {("-O2", "-g1")})
+            with self.subTest(preset):
+                self.assertEqual(self.options_of(preset), {("-O2", "-g1")})
+
+    def test_the_simulator_is_as_optimised_and_has_planted_faults(self):
+        self.assertEqual(self.options_of("simulator"), {("-DRINGKV_PLANTS", "-O2", "-g1")})
+
+    def test_installing_a_slower_build_names_the_fast_one(self):
+        for preset, is_slower in (("release", True), ("dist", False)):
+            with self.subTest(preset):
+                folder = self.configure(preset)
+                # This component has only the licence, so it needs no build.
+                answer = subprocess.run(["cmake", "--install", folder, "--prefix", folder / "prefix", "--component",
+                                         "Unspecified"], capture_output=True, check=True)
+                self.assertEqual(answer.stderr.count(b"tools/build --preset dist"), int(is_slower))
 
 
 @unittest.skipUnless(LONG, "for --long")

@@ -29,6 +29,13 @@ class Files(unittest.TestCase):
                          ["libringkv-dev", "libringkv0", "python3-ringkv", "ringkv"])
         output_of(["lintian", "--fail-on", "error", *files])
 
+    def test_kvsim_finds_a_planted_fault(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        output_of(["dpkg-deb", "--extract", next(PACKAGES.glob("ringkv_*.deb")), folder])
+        found = subprocess.run([folder / "usr/bin/kvsim", "--plant", "skip-fsync", "--seeds", "200", "--minutes", "5",
+                                "--shrink", "0"], capture_output=True, text=True)
+        self.assertEqual(found.returncode, 1, found.stderr)
+
     def test_compiled_in_libraries_have_their_licences(self):
         for package in ("ringkv", "libringkv0"):
             contents = output_of(["dpkg-deb", "--contents", next(PACKAGES.glob(f"{package}_*.deb"))])

@@ -86,6 +86,14 @@ class Release(unittest.TestCase):
                 env=os.environ | {"CHECKOUT": "/src", "PROFILED_TREE": profiled}, text=True)
             self.assertIn(f'DESTDIR=debian/libringkv0 cmake --install "{tree}" ', commands)
 
+    @unittest.skipUnless(shutil.which("make"), "needs make")
+    def test_the_debian_package_takes_only_kvsim_from_the_build_with_planted_faults(self) -> None:
+        commands = subprocess.check_output(
+            ["make", "--dry-run", "--file", "packaging/debian/rules", "override_dh_auto_install"], cwd=self.root,
+            env=os.environ | {"CHECKOUT": "/src"}, text=True)
+        self.assertRegex(commands, '(?s)--component programs.* "/src/build/simulator/bin/kvsim" debian/ringkv/usr/bin/')
+        self.assertEqual(commands.count("build/simulator"), 1)
+
     def test_the_npm_package_needs_no_other_build(self):
         self.release("npm")
         self.assertEqual(self.calls, ["install-packages release", "build-npm --install-tools", "version",
