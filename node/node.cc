@@ -8,6 +8,7 @@
 #include "base/security/redaction.h"
 #include "base/text.h"
 #include "node/admission/admission_gate.h"
+#include "node/bucket_declaration.h"
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
 #include "node/doors/resp/sentinel/candidates.h"
@@ -124,13 +125,14 @@ void Node::set_addresses(Address peer_address, Address client_address) {
 }
 
 void Node::start(std::function<void(Status)> ready) {
+  lifecycle_.on_started();
   ready_ = std::move(ready);
   next_boot_ = draw_boot(environment_.random, identity_);
   entry_->start(hello(), [this](Status status) { status.ok() ? open() : fail_start(std::move(status)); });
 }
 
 void Node::cancel_start() {
-  if (!ready_ || opening_) return;
+  if (!ready_ || lifecycle_.phase() == Lifecycle::Phase::kOpening) return;
   fail_start(unavailable("the start was cancelled"));
 }
 
@@ -140,7 +142,7 @@ void Node::open() {
   const bool founds = ready_ && settings_.founding.bootstrap && !identity_.founded && !entry_->has_joined();
   if (Status status = founds ? security_.found(settings_.founding) : Status(); !status.ok())
     return fail_start(std::move(status));
-  opening_ = true;
+  lifecycle_.on_open_begun();
   if (life_ != nullptr) {
     next_boot_ = draw_boot(environment_.random, identity_);
     monitor_.page().keep_counts_of(*life_);
@@ -154,8 +156,6 @@ void Node::open() {
   ports_.links().close_all();  // what the life before has dialed: refusals of it are not the next one's
   traffic_.reset();
   life_.reset();
-  greeted_ = false;
-  failing_ = false;
   environment_.executor.run(
       Lane::kCommit,
       [open_engine = environment_.open_engine, identity = identity_, founding = settings_.founding,
@@ -170,7 +170,7 @@ void Node::open() {
 }
 
 void Node::on_opened(Result<OpenedStore> opened) {
-  opening_ = false;
+  lifecycle_.on_open_ended();
   Status status = opened.status();
   if (status.ok()) recovery_.on_opened(*opened);
   if (status.ok()) status = enter_cluster(*opened);
@@ -239,6 +239,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
     life_.reset();
     return status;
   }
+  lifecycle_.on_life_begun();
   requests_ = std::make_unique<NodeRequests>(
       environment_, *life_, *member_, ports_.doors(),
       AdminService::Parts{
@@ -272,7 +273,7 @@ Life::Callbacks Node::life_callbacks() {
                                  const ClientReply& reply) { ports_.doors().answer(to, reply); },
           .send =
               [this](NodeId to, const PeerMessage& message) {
-                if (!ended_.ok()) return;
+                if (lifecycle_.has_ended()) return;
                 const std::optional<PeerMessage> replacement =
                     member_ == nullptr ? std::nullopt
                                        : reply_for_older_forwarder(to, message, life_->ring().description(),
@@ -281,13 +282,17 @@ Life::Callbacks Node::life_callbacks() {
               },
           .gossip =
               [this](GossipMessage message) {
-                if (ended_.ok()) member_->on_gossip(identity_.node, std::move(message));
+                if (!lifecycle_.has_ended()) member_->on_gossip(identity_.node, std::move(message));
               },
           .serve = [this](const Requester& requester,
                           ClientRequest request) { on_handed_over(requester, std::move(request)); },
           .damaged = [this](const Status& why) { return on_damaged(why); },
           .failed = [this](const Status& why) { on_failed(why); },
-          .committed = [this](Duration took) { monitor_.page().on_committed(took); },
+          .committed =
+              [this](Duration took, bool is_synced) {
+                monitor_.page().on_committed(took);
+                if (is_synced) gate_->on_synced_commit(took);
+              },
           .read_for_watch = [this](WatchRead read) { requests_->waits().read(std::move(read)); }};
 }
 
@@ -320,7 +325,7 @@ void Node::on_greeted(Status status) {
     if (ready_) return fail_start(std::move(status));
     return on_fenced(status);
   }
-  greeted_ = true;
+  lifecycle_.on_greeted();
   traffic_->start_serving_reads();
   life_->catch_up().start(environment_.clock.now());
   warn_of_labels();
@@ -334,7 +339,7 @@ void Node::on_greeted(Status status) {
 
 // The labels differ if the node keeps the ring's, or if a plan has changed them while it runs.
 void Node::warn_of_labels() {
-  if (!greeted_) return;
+  if (lifecycle_.phase() != Lifecycle::Phase::kServing) return;
   const RingDescription& ring = life_->ring().description();
   std::vector<std::string> lines =
       label_warnings(unused_labels(settings_.labels, ring, identity_.node), ring, identity_.node);
@@ -345,7 +350,7 @@ void Node::warn_of_labels() {
 }
 
 void Node::fail_start(Status status) {
-  ended_ = status;
+  lifecycle_.on_ended(status);
   entry_->cancel();
   security_.stop_keeping_keys();
   requests_.reset();
@@ -355,13 +360,13 @@ void Node::fail_start(Status status) {
 
 // Nothing is acknowledged from here on. The ring that says so gets on the disk yet: a later start must know.
 void Node::on_fenced(const Status& why) {
-  if (!ended_.ok()) return;
+  if (lifecycle_.has_ended()) return;
   environment_.log.error("node", why.message());
   stop_serving(why);
 }
 
 void Node::stop_serving(const Status& why) {
-  ended_ = why;
+  lifecycle_.on_ended(why);
   member_->fail_all(why);
   member_->end_roll_call(why);
   life_->answer_all(why);
@@ -369,7 +374,7 @@ void Node::stop_serving(const Status& why) {
 }
 
 void Node::on_left(const Status& why) {
-  if (!ended_.ok()) return;
+  if (lifecycle_.has_ended()) return;
   if (why.ok()) {
     const Status left =
         forbidden(cat(identity_.name, " has left its cluster; the other members hold its data"));
@@ -379,7 +384,7 @@ void Node::on_left(const Status& why) {
   } else {
     on_fenced(forbidden(cat("the join of ", identity_.name, " was cancelled: ", why.message())));
   }
-  if (settings_.on_left) settings_.on_left(why.ok() ? Status() : ended_);
+  if (settings_.on_left) settings_.on_left(why.ok() ? Status() : lifecycle_.end());
 }
 
 // The members of the first cluster could not reach this node while it founded a second one. A cluster that
@@ -411,7 +416,8 @@ void Node::on_failed(const Status& why) {
 // True: this life ends, and the next one begins without the file. Else what can't be read is answered as
 // such.
 bool Node::on_damaged(const Status& why) {
-  if (failing_ || stopping_ || !ended_.ok()) return failing_;
+  if (lifecycle_.phase() == Lifecycle::Phase::kFailed) return true;
+  if (lifecycle_.is_stopping() || lifecycle_.has_ended()) return false;
   if (!recovery_.on_damaged(why)) return false;
   end_life(unavailable(
       cat(identity_.name, " is setting a damaged file aside: ask another node, or try again soon")));
@@ -419,7 +425,7 @@ bool Node::on_damaged(const Status& why) {
 }
 
 void Node::end_life(const Status& reason) {
-  failing_ = true;
+  lifecycle_.on_life_failed();
   disk_space_.on_failed(*life_, reason);
   life_->fail_all(reason);
   // A start that was refused has none, and its last write may fail yet.
@@ -433,17 +439,15 @@ void Node::end_life(const Status& reason) {
 }
 
 void Node::reopen_when_quiet(Time now) {
-  // A node that has not been started has drawn no boot, and may not know its cluster.
-  if (!next_boot_ || opening_ || stopping_ || !ended_.ok() || !recovery_.may_reopen(now) ||
-      (life_ != nullptr && (!failing_ || life_->off_loop())))
-    return;
-  open();
+  if (lifecycle_.may_reopen() && recovery_.may_reopen(now) && (life_ == nullptr || !life_->off_loop()))
+    open();
 }
 
 // A stopping node still serves the requests that it has queued.
 std::unique_ptr<AdmissionGate> Node::make_gate() {
   return std::make_unique<AdmissionGate>(
-      AdmissionGate::Settings{settings_.queue_delay, settings_.admission_places_min},
+      AdmissionGate::Settings{settings_.queue_delay, settings_.admission_places_min,
+                              settings_.queue_delay == Settings().queue_delay},
       AdmissionGate::Parts{
           .clock = clock_,
           .slow_log = slow_log_,
@@ -499,6 +503,11 @@ void Node::admit(const RequestTicket& ticket, const Caller& caller, ClientReques
 // A refusal names no boot, because nobody has checked whether an earlier try of the request was written.
 void Node::serve(const Caller& caller, ClientRequest&& request, const Requester& requester, bool is_taken) {
   if (holds_body<ClientStatistics>(request.body)) count_local_reads();
+  if (is_taken) {
+    std::optional<Status> declared = answer_to_declaration(caller.principal, request, *ring());
+    if (declared && security_.access().gatekeeper().check(caller).ok())
+      return Replies(ports_.doors(), *life_).answer(requester, *std::move(declared));
+  }
   Status status = security_.access().admit(caller, request);
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
@@ -591,21 +600,21 @@ Monitor::Sources Node::monitor_sources() {
 
 void Node::on_tick(Time now) {
   // A ring that came while it introduced itself doesn't have it any more.
-  if (ready_ && !ended_.ok()) return fail_start(Status(ended_));
+  if (ready_ && lifecycle_.has_ended()) return fail_start(Status(lifecycle_.end()));
   entry_->on_tick(now);
-  if (life_ != nullptr && !failing_ && ended_.ok()) {
+  if (lifecycle_.talks_to_members()) {
     life_->on_tick(now);
     member_->on_tick(now);
   }
   count_local_reads();
   if (requests_ != nullptr) requests_->on_tick(now);
   // Between two lives nobody introduces himself.
-  if (entry_->is_under_way() || (member_ != nullptr && !failing_ && ended_.ok())) ports_.links().on_tick(now);
-  if (!ready_ || failing_ || recovery_.is_out_of_space()) reopen_when_quiet(now);
-  security_.on_tick(now, serving() && !stopping_);
-  if (serving() && !stopping_) disk_space_.on_tick(*life_, now);
+  if (entry_->is_under_way() || lifecycle_.talks_to_members()) ports_.links().on_tick(now);
+  reopen_when_quiet(now);
+  security_.on_tick(now, lifecycle_.takes_new_work());
+  if (lifecycle_.takes_new_work()) disk_space_.on_tick(*life_, now);
   gate_->on_tick(now);
-  ports_.on_tick(now, ended_);
+  ports_.on_tick(now, lifecycle_.end());
   request_counts_.by_bucket().on_tick(now);
   monitor_.on_tick(now);
   slow_log_.on_tick(now);
@@ -613,8 +622,8 @@ void Node::on_tick(Time now) {
   stopping_->advance({.life = life_.get(),
                       .member = member_.get(),
                       .is_serving = serving(),
-                      .is_opening = opening_,
-                      .has_failed = failing_,
+                      .is_opening = lifecycle_.phase() == Lifecycle::Phase::kOpening,
+                      .has_failed = lifecycle_.phase() == Lifecycle::Phase::kFailed,
                       .disk_failure = recovery_.failure(),
                       .why_not_serving = why_not_serving()},
                      now);
@@ -622,7 +631,7 @@ void Node::on_tick(Time now) {
 
 // The ports, the monitor and the watches of the disk and the keys only have periodic work.
 Time Node::tick_due_at() const {
-  if (!serving() || stopping_ || entry_->is_under_way()) return Time::min();
+  if (!lifecycle_.takes_new_work() || entry_->is_under_way()) return Time::min();
   if (planted(Plant::kRestWhileBusy)) return Time::max();
   if (!requests_->is_idle() || gate_->queue().size() > 0) return Time::min();
   return std::min({life_->tick_due_at(), member_->tick_due_at(), ports_.links().tick_due_at()});
@@ -631,8 +640,8 @@ Time Node::tick_due_at() const {
 void Node::on_turn_end() {
   programs_.on_turn_end();
   if (life_ == nullptr) return;
-  life_->update_local_reader(serving() && !stopping_);
-  if (!failing_) life_->on_turn_end();
+  life_->update_local_reader(lifecycle_.takes_new_work());
+  if (lifecycle_.phase() != Lifecycle::Phase::kFailed) life_->on_turn_end();
 }
 
 // They are not timed, and count as taking no time.
@@ -646,6 +655,7 @@ void Node::count_local_reads() {
 
 void Node::stop(Duration patience, std::function<void(Status)> done) {
   environment_.log.info("node", "stopping: finishing the requests in progress");
+  lifecycle_.on_stop_begun();
   stopping_ =
       std::make_unique<NodeStop>(environment_, ports_, identity_.name, environment_.clock.now() + patience,
                                  [this, done = std::move(done)](Status status) {
@@ -662,24 +672,9 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
     stopping_->begin_handover(*member_, why_not_serving());
 }
 
-std::string Node::why_not_serving() const {
-  if (!ended_.ok()) return ended_.message();
-  if (stopping_) return cat(identity_.name, " is stopping: ask another node, or try again when it is back");
-  if (recovery_.is_out_of_space())
-    return cat("the disk of ", identity_.name, " is full (", without_keys(recovery_.failure()),
-               "): free some space, and the node resumes automatically");
-  if (failing_ || (!ready_ && !recovery_.failure().empty()))
-    return cat(identity_.name, " is reopening its store after a disk failure (",
-               without_keys(recovery_.failure()), "): try again");
-  if (life_ != nullptr)
-    return cat(identity_.name, " is starting and still contacting the other members: try again");
-  if (entry_->is_under_way()) return entry_->why_waiting();
-  return cat(identity_.name, " is opening its store: try again");
-}
-
 // A node that is passed over serves its clients from the other owners' copies.
 std::string Node::why_not_ready() const {
-  if (!serving() || stopping_) return why_not_serving();
+  if (!lifecycle_.takes_new_work()) return why_not_serving();
   if (life_->disk_fitness() != Fitness::kDiskHangs || life_->ring_view().is_passed_over(identity_.node))
     return "";
   return cat("the disk of ", identity_.name, " hangs: check it, and ask another node");
@@ -691,8 +686,10 @@ std::string Node::why_clients_should_leave() const {
 }
 
 Status Node::refusal_for_clients() const {
-  const bool is_full = ended_.ok() && !stopping_ && recovery_.is_out_of_space();
-  return is_full ? out_of_space(why_not_serving()) : unavailable(why_not_serving());
+  return lifecycle_.refusal({.name = identity_.name,
+                             .disk_failure = without_keys(recovery_.failure()),
+                             .is_out_of_space = recovery_.is_out_of_space(),
+                             .why_entry_waits = entry_->is_under_way() ? entry_->why_waiting() : ""});
 }
 
 Result<Welcome> Node::welcome() const {
@@ -753,7 +750,7 @@ PeerLinks::Callbacks Node::link_callbacks() {
 void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcome>)> answer) {
   if (!identity_.cluster && !settings_.disputed && greets_as_member(hello, identity_.name))
     set_dispute(claim_text(hello) + "\n");
-  if (member_ != nullptr && !failing_ && ended_.ok()) {
+  if (lifecycle_.talks_to_members()) {
     if (is_disputed_by(hello)) return on_disputed(second_cluster_error(hello, identity_.name, true));
     return member_->greetings().on_hello(hello, std::move(answer));
   }
@@ -762,7 +759,7 @@ void Node::on_hello(const PeerHello& hello, std::function<void(Result<PeerWelcom
 }
 
 void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> answer) {
-  if (!serving() || stopping_) return answer({.status = unavailable(why_not_serving())});
+  if (!lifecycle_.takes_new_work()) return answer({.status = unavailable(why_not_serving())});
   member_->on_join(request, [this, alive = alive_, request, answer = std::move(answer)](JoinAnswer given) {
     if (!*alive) return;
     security_.on_join_answered(request, given);
@@ -771,7 +768,7 @@ void Node::on_join(const JoinRequest& request, std::function<void(JoinAnswer)> a
 }
 
 void Node::on_peer_message(NodeId from, uint64_t lineage, uint64_t epoch, PeerMessage&& message) {
-  if (member_ == nullptr || failing_ || !ended_.ok()) return;
+  if (!lifecycle_.talks_to_members()) return;
   if (planted(Plant::kCountForwardedPut)) {
     if (const auto* forwarded = std::get_if<ForwardedRequest>(&message))
       request_counts_.count(request_counts_.ticket_for(forwarded->body), kNoListener, {});

@@ -24,6 +24,7 @@
 #include "node/doors/request_service.h"
 #include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/scripts/resp_programs.h"
+#include "node/lifecycle.h"
 #include "node/membership/cluster_member.h"
 #include "node/monitoring/monitor.h"
 #include "node/node_settings.h"
@@ -84,7 +85,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void on_turn_end() override;
   Time tick_due_at() const override;
 
-  bool serving() const { return life_ != nullptr && greeted_ && !failing_ && ended_.ok(); }
+  bool serving() const { return lifecycle_.serves(); }
   uint64_t epoch() const { return life_ == nullptr ? 0 : life_->ring().epoch(); }
   const Identity& identity() const { return identity_; }
   const Life* life() const { return life_.get(); }
@@ -112,7 +113,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Boot boot() const { return life_ == nullptr ? Boot() : life_->boot(); }
   PeerHello hello() const;
   Result<Welcome> welcome() const;
-  std::string why_not_serving() const;
+  std::string why_not_serving() const { return refusal_for_clients().message(); }
   // Empty while the node takes requests of clients.
   std::string why_not_ready() const;
   std::string why_clients_should_leave() const;
@@ -147,6 +148,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Environment environment_;
   Settings settings_;
   Identity identity_;
+  Lifecycle lifecycle_;
   RequestCounts request_counts_;
   SlowLog slow_log_{clock_, environment_.log, settings_.slow_after};
   RespCounts resp_counts_;
@@ -163,13 +165,9 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   std::unique_ptr<PeerTraffic> traffic_;    // beside the life
   std::unique_ptr<ClusterMember> member_;   // beside the life, unless the start has failed
   std::unique_ptr<NodeRequests> requests_;  // beside the member
-  bool greeted_ = false;                    // the others have taken this life
-  bool failing_ = false;                    // the life has failed and waits to be replaced
-  Status ended_;  // why it never serves again: no member any more, or its start failed
   std::vector<std::string> labels_warned_;  // what was last said of them
-  std::function<void(Status)> ready_;
+  std::function<void(Status)> ready_;       // until the start has succeeded or failed
   Boot next_boot_;
-  bool opening_ = false;
   std::unique_ptr<NodeStop> stopping_;
 
   // Continuations of work off the loop look here whether their node is still there.

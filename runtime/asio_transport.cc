@@ -435,6 +435,8 @@ struct AsioTransport::Impl {
   bool may_read(Connection& connection) {
     if (connection.state != State::kOpen) return true;
     if (connection.unsent() > kUnsentBytesMax) connection.paused = true;
+    if (connection.paused && connection.door != nullptr && connection.door->listener().reads_ahead)
+      return !connection.held;
     return !connection.paused && !connection.held && connection.input.size() < kInputBytesMax;
   }
 

@@ -84,8 +84,10 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"tools/common", {"util"}},
 };
 
-// Tools that stand on the cores instead of the public face. kvctl only reads the table of Redis commands.
-const std::regex kToolsOnCores("tools/(kvsim\\.cc|ringlab/.*|kvctl/redis/command_usage\\.cc)");
+// Tools that stand on the cores instead of the public face. kvctl only reads the table of Redis commands,
+// and applies the rules of indexes to a file's rows.
+const std::regex kToolsOnCores(
+    "tools/(kvsim\\.cc|ringlab/.*|kvctl/(redis/command_usage|files/index_fit)\\.cc)");
 
 struct Library {
   std::string name;

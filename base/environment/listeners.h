@@ -18,11 +18,13 @@ inline constexpr Listener kHttpListener{.id = ListenerId{3},
                                         .stalls = Stalls::kTolerated,
                                         .counts_with = kClientListener.id,
                                         .extra_connections = 16};  // for probes
-inline constexpr Listener kRespListener{.id = ListenerId{4},
-                                        .name = "resp",
-                                        .descriptors_percent = kClientListener.descriptors_percent,
-                                        .stalls = Stalls::kTolerated,
-                                        .counts_with = kClientListener.id};
+inline constexpr Listener kRespListener{
+    .id = ListenerId{4},
+    .name = "resp",
+    .descriptors_percent = kClientListener.descriptors_percent,
+    .stalls = Stalls::kTolerated,
+    .counts_with = kClientListener.id,
+    .reads_ahead = true};  // Clients send whole pipelines before they read.
 inline constexpr Listener kPeerListener{.id = ListenerId{2}, .name = "peer", .descriptors_percent = 25};
 
 }  // namespace ringkv

@@ -43,6 +43,8 @@ struct Listener {
   // The port keeps this many connections beyond its limit. A further one replaces the oldest of them, so idle
   // clients can't use them up.
   size_t extra_connections = 0;
+  // Its connections are read even while their output is stuck. The handler must bound the unused input.
+  bool reads_ahead = false;
 };
 
 // What the other end of a connection has proved about itself in the handshake. Plain TCP proves nothing.

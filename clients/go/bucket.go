@@ -34,7 +34,7 @@ type BucketConfig struct {
 	Indexes        *Indexes // It is a pointer, so that a BucketConfig can be compared with ==.
 }
 
-// CreateBucket returns once every member serves the bucket. It needs the role admin.
+// CreateBucket returns once every member serves the bucket. It needs the role admin if it changes something.
 // After an unknown outcome, call it again with ExistOK.
 func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConfig) error {
 	ctx, cancel := s.withDeadline(ctx)

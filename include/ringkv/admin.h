@@ -144,6 +144,9 @@ class Admin {
   // A cluster has at most 1,000 tokens, each with 1 to 32 roles. Without `ttl` the token does not expire.
   Result<NewToken> create_token(std::string_view name, std::vector<std::string> roles,
                                 std::optional<std::chrono::milliseconds> ttl = {});
+  // Returns HOST:PORT of the HTTP ports of up to 16 members. It leaves out those that don't answer in a
+  // second.
+  std::vector<std::string> http_addresses();
   Result<std::vector<TokenInfo>> tokens();
   // Also ends the token's open connections. NOT_FOUND: there is no token of that name.
   Result<Revocation> revoke_token(std::string_view name);

@@ -75,6 +75,8 @@ std::string to_json(const CallerInfo& caller);
 std::string to_json(const TlsStatus& status);
 // The content of a credentials file: {"nodes": […], "ca": "…", "token": "…"}.
 std::string credentials_json(const NewToken& token);
+// The same with "http": ["https://HOST:PORT", …], from Admin::http_addresses().
+std::string credentials_json(const NewToken& token, const std::vector<std::string>& http_addresses);
 
 std::string bucket_json(const BucketInfo& bucket);
 

@@ -172,7 +172,7 @@ struct Options {
   // See "A slow cluster" in docs/operations.md.
   struct Overload {
     // The node queues requests so that those which run take about this long. It is at most 1 s. With zero,
-    // every request starts at once.
+    // every request starts at once. The default grows by itself on a disk whose syncs are slow.
     std::chrono::milliseconds queue_delay{25};
     // A request that takes longer is recorded for `kvctl slow`. It is at most 24 hours.
     std::chrono::milliseconds slow_after{100};

@@ -22,6 +22,9 @@ constexpr size_t kPlacesWithoutWindow = size_t{1} << 20;
 constexpr size_t kWaitingOverheadBytes = size_t{2} << 10;
 constexpr size_t kSpareEntriesMax = 1024;
 constexpr int kRoundTripsOfRequest = 3;
+// A write waits for the commit that is under way and for its own, here and at another owner.
+constexpr int kSyncsOfRequest = 4;
+constexpr Duration kDerivedQueueDelayMax = std::chrono::milliseconds(500);
 // A request needs so many delays to end safely once it is admitted.
 constexpr int kDelaysToFinish = 4;
 // A request that takes this much longer waits for a fault, and gives up its place.
@@ -95,7 +98,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
     tracked.note.set(caller, operation, body.bucket, key);
     tracked.bytes = bytes;
     tracked.weight = places_for(bytes);
-    tracked.delay = settings_.queue_delay + kRoundTripsOfRequest * round_trip_for(body.bucket, body.scope);
+    tracked.delay = queue_delay_ + kRoundTripsOfRequest * round_trip_for(body.bucket, body.scope);
   };
   if (put != nullptr) {
     describe(*put, put->traits().name, put->key, put->bucket.size() + bytes_of(*put) + put->seen.size());
@@ -124,7 +127,7 @@ Duration AdmissionGate::round_trip_for(const std::string& bucket, const AskedSco
 }
 
 size_t AdmissionGate::unused_places(Time now) {
-  if (settings_.queue_delay == Duration() || planted(Plant::kAdmitEverything)) return kPlacesWithoutWindow;
+  if (queue_delay_ == Duration() || planted(Plant::kAdmitEverything)) return kPlacesWithoutWindow;
   const size_t places = window_.places(now) + std::max(stuck_, forwarded_to_stalled_);
   return places - std::min(places, running_ + lent_);
 }
@@ -142,7 +145,7 @@ void AdmissionGate::return_places(size_t places) {
 }
 
 void AdmissionGate::count_success(size_t places, Time taken_at, Time now) {
-  window_.on_success(places, taken_at, settings_.queue_delay + kRoundTripsOfRequest * round_trip_, now);
+  window_.on_success(places, taken_at, queue_delay_ + kRoundTripsOfRequest * round_trip_, now);
 }
 
 void AdmissionGate::count_as_running(Tracked& tracked) {
@@ -166,7 +169,7 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
                          connection_of(caller, requester.connection, QueueClass::kOrdinary),
                          tracked.bytes + kWaitingOverheadBytes};
   if (requester.door != kRespListener.id) {
-    const Duration needed = tracked.delay + (kDelaysToFinish - 1) * settings_.queue_delay;
+    const Duration needed = tracked.delay + (kDelaysToFinish - 1) * queue_delay_;
     const Duration left = std::max(Duration(), *request.arrived_at + request.timeout - now);
     entry.refused_at = now + std::clamp(left - needed, left / 4, left / 2);
     // A lock reads its key after a failed renewal, and must not wait behind its connection's writes.
@@ -272,12 +275,17 @@ bool AdmissionGate::holds_back(uint64_t connection) const {
   return queue_.holds_back(queue_of(connection, QueueClass::kOrdinary));
 }
 
+void AdmissionGate::on_synced_commit(Duration took) {
+  if (!settings_.follows_syncs) return;
+  sync_time_.add(took);
+  queue_delay_ = std::clamp(kSyncsOfRequest * sync_time_.get(), settings_.queue_delay, kDerivedQueueDelayMax);
+}
+
 void AdmissionGate::on_tick(Time now) {
   const Coordinator* coordinator = parts_.coordinator();
   forwarded_to_stalled_ = 0;
   if (coordinator != nullptr && !planted(Plant::kAdmitCountsFrozen)) {
-    const Forwards::Backlog stalled =
-        coordinator->stalled_forwards(now, kDelaysToFinish * settings_.queue_delay);
+    const Forwards::Backlog stalled = coordinator->stalled_forwards(now, kDelaysToFinish * queue_delay_);
     if (stalled.writes > 0)
       forwarded_to_stalled_ = stalled.writes * places_for(stalled.bytes / stalled.writes);
   }

@@ -17,6 +17,7 @@
 #include "base/statistics/metrics.h"
 #include "node/admission/admission_window.h"
 #include "node/admission/fair_queue.h"
+#include "node/admission/sync_time.h"
 #include "node/slow/request_note.h"
 #include "node/slow/slow_log.h"
 #include "replication/protocol/admission_places.h"
@@ -30,6 +31,7 @@ class AdmissionGate final : public AdmissionPlaces {
   struct Settings {
     Duration queue_delay{};  // With zero, no request waits.
     size_t places_min = 0;
+    bool follows_syncs = false;  // Slow syncs lengthen the queue delay.
   };
   struct Parts {
     const Clock& clock;
@@ -58,6 +60,7 @@ class AdmissionGate final : public AdmissionPlaces {
   void return_places(size_t places) override;
   void count_success(size_t places, Time taken_at, Time now) override;
 
+  void on_synced_commit(Duration took);
   void on_tick(Time now);
   // Refuses the waiting requests, and forgets the running ones.
   void fail_all(const Status& why);
@@ -104,6 +107,8 @@ class AdmissionGate final : public AdmissionPlaces {
   const Settings settings_;
   const Parts parts_;
 
+  SyncTime sync_time_;
+  Duration queue_delay_ = settings_.queue_delay;
   AdmissionWindow window_;
   FairQueue queue_;
   Table requests_;

@@ -48,6 +48,8 @@ bool has_bucket_settings(const BucketInfo& bucket, const BucketChange& change) {
 Status create_or_change_bucket(Admin& admin, const BucketOptions& wanted) {
   require_ok(admin.create_bucket_if_missing(wanted.bucket));
   const Result<std::vector<BucketInfo>> buckets = admin.buckets();
+  if (buckets.status().code() == StatusCode::kForbidden)
+    return admin.change_bucket(wanted.bucket.name, wanted.change);
   if (!buckets.ok())
     return unknown_outcome("the bucket exists, but its settings could not be read: " +
                            buckets.status().message());

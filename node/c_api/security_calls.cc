@@ -126,9 +126,12 @@ ringkv_code_t ringkv_create_token(ringkv_store_t* store, const char* name, size_
     for (size_t i = 0; i < role_count; ++i) texts.emplace_back(text_from(roles[i], "a role"));
     std::optional<std::chrono::milliseconds> ttl;
     if (ttl_ms != 0) ttl = duration_from(ttl_ms);
+    const std::shared_ptr<ringkv::Store> borrowed = borrow(store);
+    ringkv::Admin admin(*borrowed);
     const ringkv::NewToken made =
-        value_of(ringkv::Admin(*borrow(store)).create_token(text_from(name, "name"), std::move(texts), ttl));
-    created = new ringkv_token_t{made.token, made.ca_pem, ringkv::credentials_json(made)};
+        value_of(admin.create_token(text_from(name, "name"), std::move(texts), ttl));
+    created =
+        new ringkv_token_t{made.token, made.ca_pem, ringkv::credentials_json(made, admin.http_addresses())};
   };
   return guarded(error, create, RINGKV_UNKNOWN_OUTCOME);
 }

@@ -415,7 +415,7 @@ void Life::on_commit_failed(Status why) {
 }
 
 void Life::on_batch_written(const Commit& commit, Duration took) {
-  callbacks_.committed(took);
+  callbacks_.committed(took, commit.sync);
   // This comes before the batch's acknowledgements.
   index_reader_.on_added(index_check_.on_committed(commit.number));
   if (!commit.marks.empty()) withdraw_from_local_reader();  // The next snapshot has the new marks.

@@ -80,8 +80,8 @@ class Life final : public DataPlane, private Committer::Observer {
     std::function<bool(const Status&)> damaged;
     std::function<void(Status)>
         failed;  // the disk refused a write, or lost records: nothing more is acknowledged in this life
-    std::function<void(Duration)> committed;        // a batch is on disk, and took that long
-    std::function<void(WatchRead)> read_for_watch;  // The reply goes to on_watch_read().
+    std::function<void(Duration took, bool is_synced)> committed;  // A batch is written.
+    std::function<void(WatchRead)> read_for_watch;                 // The reply goes to on_watch_read().
   };
 
   Life(Environment& environment, NodeId self, const Settings& settings, OpenedStore opened,

@@ -137,10 +137,8 @@ std::string_view audit_action_of(const ClientRequest& request) {
 bool begins_dump(const ClientRequest& request) {
   const auto* scan = std::get_if<ClientScan>(&request.body);
   if (scan == nullptr || !scan->values || !scan->after.empty()) return false;
-  // A range of one group or of an index is like a get, and so is an export of one token.
-  if (scan->reads_index() ? !scan->index.equal.empty() || !scan->from.empty() || !scan->until.empty()
-                          : scan->has_range_options())
-    return false;
+  // One group, the rows of an index with given values, and an export of one token are like a get.
+  if (scan->reads_index() ? !scan->index.equal.empty() : scan->has_range_options()) return false;
   // A backup finds its lists of tokens by a comparison, which is audited.
   if (scan->selection() != nullptr && scan->selection()->mode == ScanSelection::Mode::kTokens) return false;
   return !scan->exported || scan->exported->first_token != scan->exported->last_token;

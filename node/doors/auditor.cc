@@ -10,6 +10,9 @@ namespace ringkv {
 namespace {
 
 constexpr Duration kRefusalLinePause = std::chrono::seconds(1);
+constexpr Duration kDumpLinePause = std::chrono::minutes(1);
+
+std::string audited_host(const AuditEvent& event) { return event.from.substr(0, event.from.rfind(':')); }
 
 // A byte outside printable ASCII becomes the text \xHH, so that no key is lost or changed on its way to JSON.
 void append_audit_field(std::string_view name, std::string_view value, std::string& line) {
@@ -29,37 +32,53 @@ void append_audit_field(std::string_view name, std::string_view value, std::stri
 
 void Auditor::record(AuditEvent event, std::string_view detail) {
   if (event.is_refusal) return record_refusal(std::move(event));
-  write(event, detail, 0);
+  if (event.action != "dump") return write(event, detail, 0);
+  const std::string name =
+      cat(event.who, "\n", audited_host(event), "\n", event.door, "\n", event.outcome, "\n", event.target);
+  if (dumps_.size() >= kDumpsMax && !dumps_.contains(name)) return write(event, {}, 0);
+  record_repeatable(dumps_, name, kDumpLinePause, std::move(event));
 }
 
 void Auditor::record_refusal(AuditEvent event) {
   if (const auto count = refusals_.find(event.door); count != refusals_.end()) ++count->second;
-  std::string host = event.from.substr(0, event.from.rfind(':'));
+  std::string host = audited_host(event);
   if (repeats_.size() >= kHostsMax && !repeats_.contains(host)) host = "other hosts";
-  const auto [at, is_first] = repeats_.try_emplace(host, Repeats{clock_.now() + kRefusalLinePause});
+  record_repeatable(repeats_, host, kRefusalLinePause, std::move(event));
+}
+
+void Auditor::record_repeatable(RepeatsByName& all, const std::string& name, Duration pause,
+                                AuditEvent event) {
+  const auto [at, is_first] = all.try_emplace(name, Repeats{clock_.now() + pause});
   if (is_first) return write(event, {}, 0);
   ++at->second.count;
   at->second.latest = std::move(event);
 }
 
-void Auditor::on_tick(Time now) {
-  for (auto at = repeats_.begin(); at != repeats_.end();) {
+void Auditor::write_repeats(RepeatsByName& all, Duration pause, Time now) {
+  for (auto at = all.begin(); at != all.end();) {
     Repeats& repeats = at->second;
     if (now >= repeats.next_line_at) {
       if (repeats.count == 0) {
-        at = repeats_.erase(at);
+        at = all.erase(at);
         continue;
       }
       write(repeats.latest, {}, repeats.count);
-      repeats = {now + kRefusalLinePause};
+      repeats = {now + pause};
     }
     ++at;
   }
 }
 
+void Auditor::on_tick(Time now) {
+  write_repeats(repeats_, kRefusalLinePause, now);
+  write_repeats(dumps_, kDumpLinePause, now);
+}
+
 void Auditor::flush() {
-  for (const auto& [host, repeats] : std::exchange(repeats_, {})) {
-    if (repeats.count > 0) write(repeats.latest, {}, repeats.count);
+  for (RepeatsByName* all : {&repeats_, &dumps_}) {
+    for (const auto& [name, repeats] : std::exchange(*all, {})) {
+      if (repeats.count > 0) write(repeats.latest, {}, repeats.count);
+    }
   }
 }
 

@@ -3,7 +3,8 @@
 //   {"time", "node", "who", "from", "door", "action", "target", "outcome", "detail"?, "count"?}
 //
 // The first refusal of a host is written at once. Further refusals of that host are combined into one line
-// per second. That line shows the latest refusal, and has the number of refusals in `count`.
+// per second. That line shows the latest refusal, and has the number of refusals in `count`. Dumps are
+// combined in the same way, once a minute, if they differ only in their port. A queue polls with such scans.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -28,6 +29,8 @@ class Auditor {
 
   // The number of hosts whose refusals are counted separately. All further hosts share one count.
   static constexpr size_t kHostsMax = 256;
+  // The number of different dumps that are combined. Each further one gets a line of its own.
+  static constexpr size_t kDumpsMax = 256;
   static constexpr size_t kFieldBytesMax = 4096;
 
   // `write` may be empty.
@@ -38,7 +41,7 @@ class Auditor {
   void record(AuditEvent event, std::string_view detail = {});
 
   void on_tick(Time now);
-  // Writes the refusals that have only been counted so far.
+  // Writes the events that have only been counted so far.
   void flush();
 
   void add_to(Metrics& metrics) const;
@@ -50,13 +53,18 @@ class Auditor {
     AuditEvent latest = {};
   };
 
+  using RepeatsByName = std::map<std::string, Repeats>;
+
   void record_refusal(AuditEvent event);
+  void record_repeatable(RepeatsByName& all, const std::string& name, Duration pause, AuditEvent event);
+  void write_repeats(RepeatsByName& all, Duration pause, Time now);
   void write(const AuditEvent& event, std::string_view detail, uint64_t count) const;
 
   const Clock& clock_;
   const std::string node_;
   const WriteLine write_;
-  std::map<std::string, Repeats> repeats_;  // by host
+  RepeatsByName repeats_;  // of refusals, by host
+  RepeatsByName dumps_;
   std::map<std::string, uint64_t> refusals_ = {{"client", 0}, {"http", 0}, {"peer", 0}, {"resp", 0}};
 };
 

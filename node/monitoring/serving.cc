@@ -1,6 +1,7 @@
 #include "node/monitoring/serving.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "base/plants.h"
 #include "base/ring/sites.h"
@@ -9,6 +10,47 @@
 #include "replication/protocol/request_scope.h"
 
 namespace ringkv {
+namespace {
+
+// The partitions that have a quorum among the members that answer, and among those that don't.
+struct Quorums {
+  uint32_t here = 0;
+  uint32_t elsewhere = 0;
+};
+
+uint32_t smallest_quorum(const RingView& view, SiteNumber scope) {
+  uint32_t needed = majority_of(static_cast<uint32_t>(view.owners_of(0, scope).size()));
+  for (const BucketDescription& bucket : view.ring().description().buckets) {
+    if (bucket.read_quorum != 0 && bucket.write_quorum != 0)
+      needed = std::min(needed, std::max(bucket.read_quorum, bucket.write_quorum));
+  }
+  return needed;
+}
+
+bool reaches_most_voters(const RingView& view) {
+  int lead = 0;
+  for (const Member& member : view.ring().description().members) {
+    if (member.voter) lead += view.answers(member.node) ? 1 : -1;
+  }
+  return lead > 0;
+}
+
+// `answers` is indexed by the members' positions.
+Quorums count_quorums(const Ring& ring, const std::vector<bool>& answers, SiteNumber scope, uint32_t needed) {
+  Quorums quorums;
+  for (Partition partition = 0; partition < ring.partitions(); ++partition) {
+    uint32_t here = 0;
+    uint32_t elsewhere = 0;
+    for (const uint16_t owner : ring.read_list(partition)) {
+      if (scope == kNoSite || ring.site_of(owner) == scope) ++(answers[owner] ? here : elsewhere);
+    }
+    if (here >= needed) ++quorums.here;
+    if (elsewhere >= needed) ++quorums.elsewhere;
+  }
+  return quorums;
+}
+
+}  // namespace
 
 Status check_serves_local_buckets(const RingView& view) {
   if (view.ring().sites().size() == 1 || !has_local_bucket(view.ring().description())) return {};
@@ -18,23 +60,23 @@ Status check_serves_local_buckets(const RingView& view) {
 // A site with one copy is a quorum by itself. That helps a node that reaches nobody only if there are local
 // buckets.
 std::string why_cut_off(const RingView& view) {
-  const RingDescription& ring = view.ring().description();
-  uint32_t reached = 0;
-  uint32_t reached_in_site = 0;
-  for (const Member& member : ring.members) {
-    if (!view.answers(member.node)) continue;
-    ++reached;
-    if (view.is_in_own_site(member.node)) ++reached_in_site;
-  }
-  const SiteNumber scope = reached == 1 && !has_local_bucket(ring) ? kNoSite : view.own_site();
-  uint32_t needed = majority_of(static_cast<uint32_t>(view.owners_of(0, scope).size()));
-  for (const BucketDescription& bucket : ring.buckets) {
-    if (bucket.read_quorum != 0 && bucket.write_quorum != 0)
-      needed = std::min(needed, std::max(bucket.read_quorum, bucket.write_quorum));
-  }
-  if (reached_in_site >= needed || planted(Plant::kKeepClientsWhenCutOff)) return "";
-  return cat(view.name_of(view.self()), " is cut off: a quorum needs ", needed, " members, and it reaches ",
-             reached_in_site, " in its site, counting itself");
+  const Ring& ring = view.ring();
+  std::vector<bool> answers;
+  for (const Member& member : ring.description().members) answers.push_back(view.answers(member.node));
+  const auto reached = static_cast<size_t>(std::count(answers.begin(), answers.end(), true));
+  if (reached == answers.size() || planted(Plant::kKeepClientsWhenCutOff)) return "";
+  if (!ring.description().open && !reaches_most_voters(view))
+    return cat(view.name_of(view.self()),
+               " is cut off: before the cluster's first put, it needs a majority of the voters");
+  const bool is_alone = reached == 1 && !has_local_bucket(ring.description());
+  const SiteNumber scope = is_alone || view.owners_of(0, view.own_site()).empty() ? kNoSite : view.own_site();
+  const uint32_t needed = smallest_quorum(view, scope);
+  const Quorums quorums = count_quorums(ring, answers, scope, needed);
+  const bool others_serve_better = quorums.here < ring.partitions() / 10 && quorums.elsewhere > quorums.here;
+  if (quorums.here > 0 && !others_serve_better) return "";
+  return cat(view.name_of(view.self()), " is cut off: a quorum needs ", needed,
+             " of a key's owners, and it reaches so many for ", quorums.here, " of ", ring.partitions(),
+             " partitions");
 }
 
 }  // namespace ringkv

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/json_scalar_reader.h"
+#include "base/json_surrogates.h"
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/index/terms.h"
@@ -37,14 +38,22 @@ class TopLevelFieldReader : public JsonScalarReader<TopLevelFieldReader> {
     if (depth_ == 1) next_ = find_value_field(fields_, name);
     return true;
   }
-  bool parse_error(size_t /*position*/, const std::string& /*token*/,
-                   const nlohmann::json::exception& error) {
+  bool parse_error(size_t position, const std::string& /*token*/, const nlohmann::json::exception& error) {
     constexpr int kNumberOverflow = 406;
     has_huge_number_ = error.id == kNumberOverflow;
+    bytes_read_ = position;
     return false;
   }
 
-  bool has_huge_number() const { return has_huge_number_; }
+  // Call it after the parser has refused `json`. Python's json.dumps writes NaN and Infinity by default.
+  const char* fault_of(std::string_view json) const {
+    if (has_huge_number_) return "its value has a number beyond the range of a double";
+    const std::string_view rest =
+        depth_ == 0 || bytes_read_ == 0 ? "" : json.substr(std::min(bytes_read_ - 1, json.size()));
+    return rest.starts_with("NaN") || rest.starts_with("Infinity")
+               ? "its value has NaN or Infinity, which JSON doesn't allow"
+               : "its value is not a JSON object";
+  }
 
  private:
   friend JsonScalarReader<TopLevelFieldReader>;
@@ -63,28 +72,8 @@ class TopLevelFieldReader : public JsonScalarReader<TopLevelFieldReader> {
   ValueFields::Field* next_ = nullptr;  // The next value belongs to this field.
   size_t depth_ = 0;
   bool has_huge_number_ = false;
+  size_t bytes_read_ = 0;  // up to and including the one that was refused
 };
-
-// `text` begins with an escape. Returns its UTF-16 unit, or 0 if it is of another kind.
-uint64_t escaped_unit(std::string_view text) {
-  return text.size() >= 6 && text.starts_with("\\u") ? from_hex(lower_case(text.substr(2, 4))).value_or(0)
-                                                     : 0;
-}
-
-// JSON allows the escape of half a surrogate pair, and JavaScript writes one for a string that was cut within
-// a character. The parser refuses it, so it becomes U+FFFD.
-std::string without_lone_surrogates(std::string_view json) {
-  std::string mended(json);
-  for (size_t at = json.find('\\'); at != std::string_view::npos; at = json.find('\\', at + 2)) {
-    const uint64_t half = escaped_unit(json.substr(at)) & 0xFC00;
-    if (half == 0xD800 && (escaped_unit(json.substr(at + 6)) & 0xFC00) == 0xDC00) {
-      at += 6;
-    } else if (half == 0xD800 || half == 0xDC00) {
-      mended.replace(at + 2, 4, "fffd");
-    }
-  }
-  return mended;
-}
 
 }  // namespace
 
@@ -105,8 +94,7 @@ ValueFields ValueFields::of_json(std::span<const IndexDescription> indexes, std:
   if (json.find('\0') == std::string_view::npos &&
       nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
     return value;
-  value.fault_ = reader.has_huge_number() ? "its value has a number beyond the range of a double"
-                                          : "its value is not a JSON object";
+  value.fault_ = reader.fault_of(json);
   return value;
 }
 

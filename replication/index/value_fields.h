@@ -30,10 +30,11 @@ class ValueFields {
   bool append_terms(const IndexDescription& index, std::string& out) const;
   // Returns the cause, if append_terms() has returned false.
   std::string why_skipped(const IndexDescription& index) const;
+  // One of the indexes must name the field.
+  const Field& field_named(std::string_view name) const;
 
  private:
   explicit ValueFields(std::span<const IndexDescription> indexes);
-  const Field& field_named(std::string_view name) const;
 
   std::vector<Field> fields_;
   const char* fault_ = nullptr;  // of the whole value

@@ -27,8 +27,8 @@ constexpr int kDataFilesOfLevel0 = 8;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
-  // The newest format that RocksDB 7.8 reads. Later versions default to newer ones, and a data directory must
-  // open in every build of ringkv.
+  // The newest format that RocksDB 7.8 reads. Later versions default to newer ones, and every build of
+  // ringkv must read a data directory's tables.
   table.format_version = 5;
   table.block_cache = cache;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
@@ -139,6 +139,13 @@ Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status) {
   std::string message = cat(what, " ", path.string(), ": ", status.ToString());
   if (is_out_of_space(status)) return out_of_space(std::move(message));
+  // The record has passed its checksum. RocksDB 8.1 to 10.8 can write a key type that older ones refuse.
+  if (status.IsCorruption() && message.find("VersionEdit: new-file4 entry") != std::string::npos) {
+    return unavailable(cat(message,
+                           ". A newer RocksDB has probably written this MANIFEST, and the data is intact. ",
+                           "Start the node with the build that it last ran, run `kvctl compact`, and restart "
+                           "it once with that build"));
+  }
   if (status.IsCorruption()) return corruption(std::move(message));
   return unavailable(std::move(message));
 }

@@ -155,6 +155,11 @@ class Local(RepositoryCase):
         self.read_after(pack, 15)  # restic 0.14 would try to read the missing file for a minute.
         self.check_repair()
 
+    def test_storage_that_refuses_reads_names_the_flag_that_does_without_them(self) -> None:
+        self.before_restic("check", 'echo "Load(<data/1a2b>) returned error: InvalidObjectState" >&2; exit 1')
+        self.assertIn("--no-read-back", self.failed_upload(FAILED))
+        self.assertIn(self.upload("--no-read-back")["snapshot"][:8], self.snapshots())
+
     def test_a_download_passes_over_errors_only_if_all_are_about_metadata(self) -> None:
         self.upload()
         label = "ignoring error for /FORMAT: xattr.LRemove /d/FORMAT security.selinux: permission denied"

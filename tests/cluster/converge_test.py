@@ -318,6 +318,17 @@ class Damage(unittest.TestCase):
                 record = local(n2, "n1", f"k{i}")
                 self.assertEqual(base64.b64decode(record["versions"][0]["value_b64"]).decode(), f"v{i}" * 50)
 
+    def test_a_strict_scrub_or_repair_fails_without_a_member(self):
+        with Cluster(3) as cluster:
+            n1 = cluster["n1"]
+            for verb in ("scrub", "repair"):
+                self.assertEqual(n1.kvctl(verb, "--strict", timeout=120).returncode, DONE)
+            cluster["n3"].end()
+            wait_until(lambda: not is_up(cluster, "n3"), "n3 to be down")
+            for verb in ("scrub", "repair"):
+                self.assertEqual(n1.kvctl(verb, timeout=120).returncode, DONE)
+                self.assertEqual(n1.kvctl(verb, "--strict", timeout=120).returncode, FAILED)
+
     def test_a_scrub_that_meets_a_damaged_file_says_so(self):
         with Node() as node:
             load(node, ((f"k{i}", os.urandom(200).hex()) for i in range(3000)))

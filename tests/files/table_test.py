@@ -47,6 +47,23 @@ class Dialects(FileCase):
         self.assertEqual(self.load("a.csv", "key, value\na, 1\n"), {"a": " 1"})
         self.assert_said("warning: the header has a space")
 
+    def test_rows_that_an_index_leaves_out_are_counted(self):
+        self.new_bucket()
+        self.node.kvctl("index", "create", self.bucket, "by-price", "--field", "price:number").check_returncode()
+        for content, warning in (
+                ("id;name;price\na;x;3\nb;y;1250,5\nc;z;$3\n",
+                 "'by-price' leaves out 2 rows; the first is line 3, because its field 'price' is not a number"),
+                ("id,name,Price\na,x,3\n", "1 row; the first is line 2, because its field 'price' is missing"),
+                ("id;name;price\na;x;0.125\nb;y;12.000\n", "thousands in 1 row: line 3 has 12.000"),
+                ('id,value\na,"{""price"": 1, ""x"": -Infinity}"\n', "has NaN or Infinity"),
+                ('id,value\na,"{""price"": 1, ""x"": NaN}"\n', "has NaN or Infinity"),
+                ("id,name,price\na,x,12.000\n", None)):
+            for flags in ((), ("--dry-run",)):
+                with self.subTest(content=content, flags=flags):
+                    self.kvctl("load", self.write("a.csv", content), "--key-field", "id", *flags)
+                    self.assertIn(warning or "", self.said)
+                    self.assertEqual("warning" in self.said, warning is not None)
+
     def test_decimal_commas_do_not_hide_the_semicolon(self):
         self.assertEqual(self.load("a.csv", "item;price, net\na;1,5\nb;2,5\n"), {"a": "1,5", "b": "2,5"})
 

@@ -185,6 +185,19 @@ class Limits(PortTest):
         self.assertEqual(self.call("INCR", "n"), 1)
         self.assertEqual(sum(late.read().value == value for _ in range(100)), 100)
 
+    def test_a_million_commands_may_be_sent_before_any_reply_is_read(self):
+        client = self.connect()
+        client.send(encode("ECHO", "x" * 30) * 1_000_000)
+        replies = b"$30\r\n" + b"x" * 30 + b"\r\n"
+        self.assertTrue(client.input.read(len(replies) * 1_000_000) == replies * 1_000_000)
+
+    def test_a_pipeline_beyond_the_limit_ends_with_an_error(self):
+        client = self.connect()
+        client.send(encode("ECHO", "x" * MIB) * 200)
+        replies = client.read_until_closed()
+        self.assertRegex(replies[-1].value, b"128.* MiB of commands wait behind unread replies")
+        self.assertLess(len(replies), 72)
+
     @unittest.skipUnless(LONG, "for --long")
     def test_keys_fails_above_100000_matches(self):
         for first in range(0, 100_000, 1000):

@@ -96,6 +96,19 @@ class Roles(unittest.TestCase):
         self.assertEqual(admin("--bucket", "carts", "get", "count"), "2")
         self.assertIn("FORBIDDEN: update needs the role write", audited(who="counter", action="update")["outcome"])
 
+    def test_a_declaration_that_changes_nothing_needs_only_a_role_on_its_bucket(self):
+        admin("bucket", "create", "declared")
+        admin("index", "create", "declared", "by-n", "--field", "n:number")
+        token = create("declarer", "write:declared", "write:absent")
+        for bucket, flags, code in (("declared", (), DONE), ("declared", ("--conflict", "lww"), 2),
+                                    ("absent", (), FORBIDDEN), ("other", (), FORBIDDEN)):
+            answer = kvctl_as(token, "bucket", "create", bucket, "--if-missing", *flags)
+            self.assertEqual(answer.returncode, code, answer.stderr)
+        self.assertIn(b"BUCKET_EXISTS", ask(token, "POST", "/v1/buckets", '{"name": "declared"}').body)
+        for change, status in (({"indexes": {"by-n": ["n:number"]}}, 200), ({"indexes": {"by-m": ["m"]}}, 403),
+                               ({"ttl": "1h"}, 403)):
+            self.assertEqual(ask(token, "PATCH", "/v1/buckets/declared", json.dumps(change)).status, status)
+
     def test_a_monitor_sees_every_report_but_no_key_or_value(self):
         token = create("watcher", "monitor")
         paths = json.loads(ask(None, "GET", "/openapi.json").body)["paths"]
@@ -108,6 +121,12 @@ class Roles(unittest.TestCase):
                 self.assertEqual(answer.status, 200 if role in ("none", "any", "monitor") else 403, answer.body)
                 for secret in (b"private-", base64.b64encode(b"private-k")):
                     self.assertNotIn(secret, answer.body)
+
+    def test_a_credentials_file_has_the_http_addresses(self):
+        file = cluster.secrets / "web.json"
+        create("web-app", "read", flags=("--out", file))
+        self.assertEqual([endpoint(url) for url in json.loads(file.read_text())["http"]],
+                         [endpoint(cluster[name].url) for name in ("n1", "n2")])
 
     def test_every_token_can_ask_who_it_is(self):
         for name, role in (("who-reads", "read"), ("who-writes", "write:carts")):
@@ -305,6 +324,13 @@ class AuditLog(unittest.TestCase):
         text = (cluster["n1"].data / "audit.log").read_text()
         for secret in ("private-", token.split(".")[2][:16], cluster.token.split(".")[2][:16]):
             self.assertNotIn(secret, text)
+
+    def test_an_index_scan_with_a_bound_is_logged_as_a_dump(self):
+        admin("bucket", "create", "people")
+        admin("index", "create", "people", "by-age", "--field", "age:number")
+        token = create("report", "read:people")
+        self.assertEqual(ask(token, "GET", "/v1/keys?bucket=people&index=by-age&values=true&from=0").status, 200)
+        self.assertEqual(audited(who="report", action="dump")["target"], "people")
 
     def test_repeated_refusals_are_counted_in_one_line_a_second(self):
         token = create("stubborn", "monitor")

@@ -135,8 +135,9 @@ int run(Session& session, const RepairVerb& verb) {
   if (is_large_cluster(status->members.size())) problems = first_lines(std::move(problems), "--json");
   for (const std::string& problem : problems) complain(problem);
   const auto partial = [](const auto& answer) { return answer.report.partial; };
-  const bool refused = verb.accept_loss && std::any_of(asked.answers.begin(), asked.answers.end(), partial);
-  return refused ? int{kFailed} : code;
+  const bool is_partial = std::any_of(asked.answers.begin(), asked.answers.end(), partial);
+  if (is_partial && (verb.accept_loss || verb.strict)) return kFailed;
+  return code == kDone && verb.strict && !asked.unanswered.empty() ? int{kFailed} : code;
 }
 
 int run(Session& session, const PurgeVerb& verb) {
@@ -190,7 +191,8 @@ int run(Session& session, const ScrubVerb& verb) {
   const ScrubOfAll all = together(asked);
   const int code = finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
   for (const std::string& problem : all.sum.problems) complain(problem);
-  return code == kDone && !all.sum.problems.empty() ? int{kFailed} : code;
+  const bool fails = !all.sum.problems.empty() || (verb.strict && !asked.unanswered.empty());
+  return code == kDone && fails ? int{kFailed} : code;
 }
 
 }  // namespace ringkv::tools

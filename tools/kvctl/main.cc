@@ -64,7 +64,7 @@ int run_verb(const Invocation& invocation, const OneVerb& verb) {
 
 int run(const Invocation& invocation) {
   if (const auto* load = std::get_if<LoadVerb>(&invocation.verb); load != nullptr && load->dry_run)
-    return run_dry(*load);
+    return run_dry(invocation.target, *load);
   const Target& target = invocation.target;
   const Result<std::optional<ChildProcess>> node =
       target.opens_store ? open_stopped_store(target.login.data_directory) : std::optional<ChildProcess>();

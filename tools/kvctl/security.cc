@@ -102,9 +102,10 @@ int run(Session& session, const CreateTokenVerb& verb) {
     file.emplace(verb.out, verb.overwrite);
     if (const Status prepared = file->prepare(); !prepared.ok()) return fail(prepared);
   }
+  const std::vector<std::string> http = file ? session.admin().http_addresses() : std::vector<std::string>();
   const Result<NewToken> token = session.admin().create_token(verb.name, verb.roles, verb.ttl);
   if (!token.ok()) return fail(token.status());
-  const Status saved = file ? file->commit(credentials_json(*token) + '\n') : Status();
+  const Status saved = file ? file->commit(credentials_json(*token, http) + '\n') : Status();
   if (!saved.ok()) return withdraw_unsaved_token(session, verb.name, saved);
   if (session.target().json) {
     line_out(to_json(*token));

@@ -37,7 +37,7 @@ int run(Session& session, const DumpVerb& verb);
 
 // load.cc
 int run(Session& session, const LoadVerb& verb);
-int run_dry(const LoadVerb& verb);
+int run_dry(const Target& target, const LoadVerb& verb);
 int run(const Target& target, const LoadRedisVerb& verb);
 
 // backup.cc. A verb that takes a Target instead of a Session runs without a cluster.

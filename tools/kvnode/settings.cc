@@ -311,12 +311,14 @@ const std::vector<Setting>& all_settings() {
            "A member is removed when a majority has been unable to reach it for this long without a break. "
            "If it was only cut off from the network, the writes that it acknowledged in that time are lost."},
           &Options::auto_remove_after),
-      overload_setting({"queue-delay", "DURATION",
-                        "How long requests may take before others wait (default: 25ms)\n"
-                        "Under overload, the node queues requests so that those which run take about this "
-                        "long. Raise it to twice the time of a sync if the disks are slow. It is at most 1s. "
-                        "With `off`, every request starts at once."},
-                       &Options::Overload::queue_delay, {}),
+      overload_setting(
+          {"queue-delay", "DURATION",
+           "How long requests may take before others wait (default: 25ms)\n"
+           "Under overload, the node queues requests so that those which run take about this "
+           "long. On a slow disk, the default grows to four times the time of a sync, up to 500ms. "
+           "Any other value stays as it is, and is at most 1s. "
+           "With `off`, every request starts at once."},
+          &Options::Overload::queue_delay, {}),
       overload_setting({"slow-after", "DURATION",
                         "Record longer requests for `kvctl slow` (default: 100ms)\n"
                         "It is at most 24h. With `off`, only failed requests are recorded."},

@@ -95,6 +95,13 @@ std::optional<Status> match_bucket(Admin& admin, const std::vector<BucketInfo>& 
   return std::nullopt;
 }
 
+// Without the right to list buckets, the node decides whether the declaration changes anything.
+Status declare_unlisted(Admin& admin, const BucketInfo& wanted) {
+  Status created = admin.create_bucket(wanted);
+  if (created.reason() != StatusReason::kBucketExists) return created;
+  return add_missing_indexes(admin, {.name = wanted.name}, wanted.indexes);
+}
+
 // A site with fewer members than replicas keeps one copy on each member.
 size_t copies_in_ring(const RingInfo& ring) {
   if (ring.sites.empty()) return std::min<size_t>(ring.replicas, ring.members.size());
@@ -162,6 +169,7 @@ Status Admin::create_bucket(const BucketInfo& bucket) {
 Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
   // Looking first needs no change of the ring, so it also works while members are down.
   const Result<std::vector<BucketInfo>> before = buckets();
+  if (before.status().code() == StatusCode::kForbidden) return declare_unlisted(*this, bucket);
   if (!before.ok()) return before.status();
   if (const std::optional<Status> match = match_bucket(*this, *before, bucket)) return *match;
   Status created = create_bucket(bucket);
@@ -347,6 +355,23 @@ Result<NewToken> Admin::create_token(std::string_view name, std::vector<std::str
       .action = SecurityAction::kCreateToken, .name = std::string(name), .roles = std::move(roles)};
   if (ttl) request.ttl_ms = ttl_ms_of(*ttl);
   return part_of(ask_security(std::move(request)), &SecurityReport::new_token);
+}
+
+std::vector<std::string> Admin::http_addresses() {
+  constexpr size_t kMembersAskedMax = 16;
+  std::vector<std::string> addresses;
+  const Result<ClusterStatus> cluster = status();
+  if (!cluster.ok()) return addresses;
+  Admin quick(store_, std::chrono::seconds(1));
+  size_t asked = 0;
+  for (const MemberInfo& member : cluster->members) {
+    if (member.state == "down" || ++asked > kMembersAskedMax) continue;
+    const ClientReply reply = quick.ask({ClientHistory{member.name}, {}});
+    const auto* history = get_body_if<HistoryReport>(&reply.body);
+    if (history != nullptr && history->process && !history->process->http_address.empty())
+      addresses.push_back(history->process->http_address);
+  }
+  return addresses;
 }
 
 Result<std::vector<TokenInfo>> Admin::tokens() {

@@ -119,6 +119,14 @@ std::string credentials_json(const NewToken& token) {
   return one_line({{"nodes", token.nodes}, {"ca", token.ca_pem}, {"token", token.token}});
 }
 
+std::string credentials_json(const NewToken& token, const std::vector<std::string>& http_addresses) {
+  if (http_addresses.empty()) return credentials_json(token);
+  std::vector<std::string> urls;
+  urls.reserve(http_addresses.size());
+  for (const std::string& address : http_addresses) urls.push_back("https://" + address);
+  return one_line({{"nodes", token.nodes}, {"http", urls}, {"ca", token.ca_pem}, {"token", token.token}});
+}
+
 std::string bucket_json(const BucketInfo& bucket) { return one_line(report_json(bucket)); }
 std::string commit_json(uint64_t epoch) { return one_line({{"epoch", epoch}}); }
 std::string cancel_json(std::string_view stage) { return one_line({{"cancelled", stage}}); }

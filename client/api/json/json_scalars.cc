@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/json_scalar_reader.h"
+#include "base/json_surrogates.h"
 
 namespace ringkv {
 namespace {
@@ -39,6 +40,8 @@ class ScalarArrayReader : public JsonScalarReader<ScalarArrayReader> {
 std::optional<std::vector<std::string>> texts_of_json_array(std::string_view json) {
   std::vector<std::string> texts;
   ScalarArrayReader reader(texts);
+  const std::string mended = without_lone_surrogates(json);
+  json = mended;
   // The parser would take a zero byte for the end of the text.
   if (json.find('\0') != std::string_view::npos ||
       !nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))

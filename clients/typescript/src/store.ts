@@ -171,7 +171,7 @@ export class Store {
     }
   }
 
-  /** Returns once every member serves the bucket. It needs the role admin. */
+  /** Returns once every member serves the bucket. It needs the role admin if it changes something. */
   async createBucket(name: string, options: BucketOptions = {}): Promise<void> {
     const { conflict, r, w, scope, timeout, signal } = names.checkOptions(options, names.BUCKET);
     const ttl = optional(duration, "ttl", options.ttl);

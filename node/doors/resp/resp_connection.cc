@@ -18,6 +18,8 @@ constexpr int kRespCommandsPerTurnMax = 1024;
 constexpr size_t kRespRunsMax = 1024;
 constexpr size_t kRespRunsBytesMax = size_t{8} << 20;
 constexpr size_t kRespRunsBytesWhenShort = size_t{64} << 10;
+// So many bytes of commands may wait until the client reads its replies.
+constexpr size_t kRespPipelineBytesMax = size_t{128} << 20;
 // A transaction up to this size may stay open for any time.
 constexpr size_t kRespIdleTransactionBytesMax = size_t{1} << 20;
 
@@ -111,9 +113,14 @@ void RespConnection::count_input() {
   const size_t bytes = waiting_bytes_ + parser_.held_bytes() + dispatcher_.held_bytes();
   if (must_log_in() && bytes > DoorBudget::kSmallBytesMax)
     return refuse_and_close(invalid_argument("too many commands before AUTH"));
-  if (shared_.memory.set(input_bytes_, bytes)) return;
-  refuse_and_close(overloaded(cat(human_bytes(node().budget.upload_bytes()),
-                                  " of commands are buffered, so this one and all after it were dropped")));
+  const bool is_too_long = waiting_bytes_ > kRespPipelineBytesMax;
+  if (!is_too_long && shared_.memory.set(input_bytes_, bytes)) return;
+  const std::string why =
+      is_too_long
+          ? cat("more than ", human_bytes(kRespPipelineBytesMax), " of commands wait behind unread replies")
+          : cat(human_bytes(node().budget.upload_bytes()), " of commands are buffered");
+  node().log.warning("node", cat("Redis client ", session_.remote.address, " is being disconnected: ", why));
+  refuse_and_close(overloaded(cat(why, ", so this one and all after it were dropped")));
 }
 
 void RespConnection::refuse_and_close(const Status& why) {

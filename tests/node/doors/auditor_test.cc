@@ -47,6 +47,18 @@ TEST_F(AuditorTest, ATokenThatWasGivenAsANameIsHidden) {
   EXPECT_EQ(lines.at(0).find(token.substr(22, 8)), std::string::npos) << lines.at(0);
 }
 
+TEST_F(AuditorTest, EqualDumpsShareOneLineAMinute) {
+  for (int port = 1; port <= 100; ++port)
+    auditor.record({.who = "worker", .from = cat("host:", port), .action = "dump", .target = "jobs"});
+  auditor.record({.who = "worker", .from = "host:1", .action = "dump", .target = "users"});
+  for (int second = 0; second < 59; ++second) pass_a_second();
+  EXPECT_EQ(lines.size(), 2U);
+  pass_a_second();
+  ASSERT_EQ(lines.size(), 3U);
+  EXPECT_EQ(last()["count"].get<int>(), 99);
+  EXPECT_EQ(last()["target"].get<std::string>(), "jobs");
+}
+
 TEST_F(AuditorTest, TheRefusalsOfOneHostShareOneLineASecond) {
   for (int port = 0; port < 100; ++port) refuse(cat("10.0.0.1:", port));
   EXPECT_EQ(lines.size(), 1U);

@@ -108,6 +108,25 @@ TEST(Flood, LeavesAQuietClientAlone) {
             1 + flood.served.size() + quiet.served.size() + neighbour.served.size() + leases.served.size());
 }
 
+double writes_with_syncs_of(Duration sync, Duration queue_delay) {
+  FloodedRing ring(queue_delay);
+  ring.set_capacity(100'000);
+  for (uint32_t number = 1; number <= 3; ++number) ring.node(number).delay_disk(Lane::kCommit, sync);
+  auto& party = ring.party("load:1");
+  ring.keep_in_flight(party, 1000);
+  ring.pass(sync * 60);
+  party.served.clear();
+  ring.pass(sync * 60);
+  return static_cast<double>(party.served.size());
+}
+
+TEST(Flood, TheDefaultDelayCostsLittleOnASlowDisk) {
+  for (const Duration sync : {2ms, 20ms, 50ms}) {
+    const double share = writes_with_syncs_of(sync, kFloodQueueDelay) / writes_with_syncs_of(sync, {});
+    EXPECT_GT(share, 0.8) << sync.count() << " µs";
+  }
+}
+
 TEST(Flood, SharesANodeEquallyWithASmallerOne) {
   FloodedRing ring;
   auto& large = ring.party("large:1");

@@ -5,6 +5,7 @@
 #include <rocksdb/sst_file_reader.h>
 
 #include <atomic>
+#include <fstream>
 #include <map>
 #include <set>
 #include <thread>
@@ -349,6 +350,28 @@ TEST(RocksdbSetAside, RefusesAndChangesNothingWhereANodesOwnRecordsAreDamaged) {
     EXPECT_NE(refused.status().message().find("join the cluster again"), std::string::npos);
     EXPECT_EQ(files_in(world.path, ".sst"), before);
   }
+}
+
+TEST(RocksdbSetAside, LeavesATableOfANewerFormatWhereItIs) {
+  const World world(4);
+  const fs::path table = world.path / world.tables.begin()->first;
+  {
+    std::fstream file(table, std::ios::in | std::ios::out | std::ios::binary);
+    file.seekp(-52, std::ios::end).write("\x3e\x00\x7a\x00", 4);
+    file.seekp(-12, std::ios::end).put(99);
+  }
+  const auto refused = open_aside(world.path);
+  ASSERT_FALSE(refused.ok());
+  EXPECT_NE(refused.status().message().find("a newer RocksDB has written"), std::string::npos);
+  EXPECT_TRUE(fs::exists(table));
+  EXPECT_FALSE(fs::exists(world.damaged));
+}
+
+TEST(RocksdbSetAside, NamesANewerRocksdbForAnUnknownKeyTypeInTheManifest) {
+  const Status status =
+      rocksdb_failure("opening", "db", rocksdb::Status::Corruption("VersionEdit", "new-file4 entry"));
+  EXPECT_EQ(status.code(), StatusCode::kUnavailable);
+  EXPECT_NE(status.message().find("newer RocksDB"), std::string::npos);
 }
 
 TEST(RocksdbSetAside, RefusesADatabaseThatIsOpen) {

@@ -187,13 +187,26 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
   return entries;
 }
 
+Status check_indexes(Session& session, LoadInput& input) {
+  const Result<Survey> survey = survey_of_bucket(session);
+  if (!survey.ok()) return survey.status();
+  for (const SurveyedBucket& bucket : survey->buckets) {
+    if (bucket.settings.name == session.target().bucket) input.check_indexes_of(bucket.settings);
+  }
+  return {};
+}
+
 }  // namespace
 
-int run_dry(const LoadVerb& verb) {
+int run_dry(const Target& target, const LoadVerb& verb) {
   const Result<std::unique_ptr<LoadInput>> opened = LoadInput::open(verb, SurveyedClock());
   if (!opened.ok()) return fail(opened.status());
   LoadInput& input = **opened;
   if (const Status status = input.open_rejected(/*append=*/false); !status.ok()) return fail(status);
+  Result<Session> session = Session::open(target);
+  const Status checks = session.ok() ? check_indexes(*session, input) : session.status();
+  if (!checks.ok() && !target.bucket.empty())
+    input.say("note: the rows are not checked against the bucket's indexes: " + checks.message());
   const Result<uint64_t> entries = check_rows(input, verb);
   flush_out();
   if (!entries.ok()) {
@@ -213,6 +226,7 @@ int run(Session& session, const LoadVerb& verb) {
   if (!ring.ok()) return fail(ring.status());
   const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
   if (!input.ok()) return fail(input.status());
+  (void)check_indexes(session, **input);  // A node that can't answer a survey has no indexes.
   return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }
 

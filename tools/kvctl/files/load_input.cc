@@ -64,6 +64,10 @@ LoadInput::LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows ro
       progress_(verb.dry_run ? "checked" : "loaded", file.size()),
       position_{.checksum = checksum_of_flags(verb)} {}
 
+void LoadInput::check_indexes_of(const BucketInfo& bucket) {
+  index_fit_.emplace(bucket, rows_.reader->description().starts_with("CSV with the delimiter ';'"));
+}
+
 Result<std::optional<FileRow>> LoadInput::next() {
   Result<std::optional<FileRow>> read = rows_.reader->next();
   if (!read.ok()) {
@@ -92,6 +96,7 @@ void LoadInput::apply_flags(FileRow& row) {
   tell_waiting();
   has_good_row_ = true;
   drop_expired_values(entry, clock_.now_ms());
+  if (!entry.values.empty() && index_fit_) index_fit_->add(entry, row.lines);
   if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;
   row.entry.reset();
@@ -172,6 +177,8 @@ Status LoadInput::report() {
     say("read " + name_ + " (" + rows_.encoding + ") as " + description);
   for (const std::string& remark : rows_.reader->remarks().texts()) say("warning: " + remark);
   if (const std::string repeats = repeated_keys_.warning(); !repeats.empty()) say("warning: " + repeats);
+  for (const std::string& warning : index_fit_ ? index_fit_->warnings() : std::vector<std::string>())
+    say("warning: " + warning);
   if (!has_good_row_ && refused_ == 0) say("warning: " + name_ + " has no keys");
   if (!rejected_.is_open() || rejected_.good()) return {};
   return unavailable(verb_.rejected + ": writing failed, so it lacks some of the bad rows");

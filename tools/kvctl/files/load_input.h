@@ -11,6 +11,7 @@
 #include "ringkv/status.h"
 #include "tools/formats/open_rows.h"
 #include "tools/formats/repeated_keys.h"
+#include "tools/kvctl/files/index_fit.h"
 #include "tools/kvctl/files/loader.h"
 #include "tools/kvctl/flags/flags.h"
 #include "tools/kvctl/progress.h"
@@ -25,6 +26,9 @@ class LoadInput {
   LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows, const SurveyedClock& clock);
 
   const SurveyedClock& clock() const { return clock_; }
+
+  // From now on, report() also warns of the rows that the bucket's indexes skip.
+  void check_indexes_of(const BucketInfo& bucket);
 
   // Returns nothing at the end. An entry is within all limits, and has no value that has expired. A row has
   // its text only with --rejected.
@@ -82,6 +86,7 @@ class LoadInput {
   uint64_t refused_ = 0;
   uint64_t expired_ = 0;
   RepeatedKeys repeated_keys_;
+  std::optional<IndexFit> index_fit_;
 };
 
 }  // namespace ringkv::tools

@@ -52,11 +52,14 @@ Result<std::vector<BucketInfo>> visible_buckets(Session& session) {
   return session.admin().buckets();
 }
 
-SurveyedClock clock_of_cluster(Session& session) {
+Result<Survey> survey_of_bucket(Session& session) {
   const Target& target = session.target();
-  const Result<Survey> survey =
-      WholeKeys(session.store())
-          .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
+  return WholeKeys(session.store())
+      .survey({.all_buckets = false, .bucket = target.bucket, .timeout = target.timeout});
+}
+
+SurveyedClock clock_of_cluster(Session& session) {
+  const Result<Survey> survey = survey_of_bucket(session);
   return survey.ok() ? SurveyedClock(*survey) : SurveyedClock();
 }
 

@@ -25,4 +25,7 @@ Result<std::vector<BucketInfo>> visible_buckets(Session& session);
 // A node of release 0.1.0 answers no survey, so this machine's clock has to do.
 SurveyedClock clock_of_cluster(Session& session);
 
+// Surveys the session's bucket, which needs only a role on it.
+Result<Survey> survey_of_bucket(Session& session);
+
 }  // namespace ringkv::tools

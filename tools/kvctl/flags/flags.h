@@ -288,6 +288,7 @@ struct RepairVerb {
   std::optional<uint32_t> partition;  // nothing: all
   bool accept_loss = false;
   std::chrono::milliseconds timeout{0};
+  bool strict = false;
 };
 
 struct PurgeVerb {
@@ -301,6 +302,7 @@ struct CompactVerb {
 
 struct ScrubVerb {
   std::optional<std::chrono::milliseconds> timeout = {};
+  bool strict = false;
 };
 
 struct TasksVerb {

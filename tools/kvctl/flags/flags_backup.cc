@@ -154,9 +154,14 @@ void CommandLine::add_backup_creation(CLI::App& backup) {
            "Afterwards, prune DIR to the newest N backups and the newest complete one. With --upload, also "
            "keep only N snapshots of DIR");
   const auto upload = std::make_shared<Restic>();
-  add_repository(
+  CLI::Option* repository = add_repository(
       create, "--upload", *upload,
       "Verify the backup, and upload DIR to this restic repository, which is made if it doesn't exist");
+  create
+      .add_flag_callback(
+          "--no-read-back", [upload] { upload->reads_back = false; },
+          "Don't check the repository after the upload. Archive storage refuses the reads of that check")
+      ->needs(repository);
   when_given(create, [this, &create, options, upload]() -> Verb {
     if (app_.count("--bucket") > 0) options->bucket = target_.bucket;
     return CreateBackupVerb{backup_directory_of(words(create)[0]), *options, *upload};

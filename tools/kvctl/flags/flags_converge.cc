@@ -163,7 +163,7 @@ void CommandLine::add_convergence() {
   CLI::App& repair = verb(app_, "repair",
                           "Compare all replicas now and copy what is missing\n"
                           "Each member compares its data with all other owners and fetches what it lacks.",
-                          "kvctl repair --timeout 1h");
+                          "kvctl repair --strict --timeout 1h");
   CLI::Option* partition =
       repair
           .add_option("--partition", repair_.partition,
@@ -175,6 +175,8 @@ void CommandLine::add_convergence() {
                 "then treat the surviving copies as complete, so that their partitions serve reads again. "
                 "Writes held only by lost nodes are given up. The affected partitions are listed")
       ->excludes(partition);
+  repair.add_flag("--strict", repair_.strict,
+                  "Exit with 3 unless every member has answered and compared all its data");
   when_given(repair, [this, &repair]() -> Verb {
     (void)words(repair);
     repair_.timeout = take_work_timeout().value_or(kWorkTimeoutDefault);
@@ -206,10 +208,11 @@ void CommandLine::add_convergence() {
                          "Every member reads and checks all its data now. A member that has lost records "
                          "reopens its store and fetches them from the other owners. Without --timeout, the "
                          "scrub goes on for as long as it makes progress. It ends when kvctl does.",
-                         "kvctl scrub");
+                         "kvctl scrub --strict");
+  scrub.add_flag("--strict")->description("Exit with 3 unless every member has answered");
   when_given(scrub, [this, &scrub]() -> Verb {
     (void)words(scrub);
-    return ScrubVerb{take_work_timeout()};
+    return ScrubVerb{take_work_timeout(), scrub.count("--strict") > 0};
   });
 
   add_tasks();

@@ -32,6 +32,7 @@ struct Restic {
 
   std::string repository;  // empty: none was given
   std::chrono::milliseconds timeout = std::chrono::minutes(1);
+  bool reads_back = true;  // Archive storage refuses to return the data that an upload has stored.
 };
 
 }  // namespace ringkv::tools

@@ -131,7 +131,10 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
   // Another job's pruning, or a failed download, also looks like damage.
   if (checked.code() == StatusCode::kCorruption) checked = check_repository();
   if (checked.ok()) return snapshot;
-  if (checked.code() != StatusCode::kCorruption) return snapshot.ok() ? checked : snapshot.status();
+  const std::string advice =
+      restic_.reads_back ? "\nIf the storage is an archive that refuses reads, give --no-read-back." : "";
+  if (checked.code() != StatusCode::kCorruption)
+    return snapshot.ok() ? checked.with_message(checked.message() + advice) : snapshot.status();
   on_progress({.phase = "repairing the repository"});
   snapshot = replace_damaged(backup, snapshot);
   if (!snapshot.ok()) {
@@ -139,7 +142,8 @@ Result<std::string> Upload::send(BackupInfo& backup, const BackupProgressCallbac
         "the repository is damaged, and kvctl couldn't repair it: " + snapshot.status().message() +
         "\nIf restic names a damaged pack, move that file out of the repository's folder data. If it names a "
         "tree, run `restic repair snapshots --forget` (restic 0.16 or later). Then repeat the backup. "
-        "You can also upload to a new repository.");
+        "You can also upload to a new repository." +
+        advice);
   }
   backup.warnings.emplace_back(
       "the repository had lost data, and kvctl has repaired it; check the storage and its expiry rules");
@@ -180,6 +184,7 @@ Result<std::string> Upload::replace_damaged(const BackupInfo& backup,
 // Checks that the storage has every file that a snapshot needs, and reads one part of the data. The part
 // advances only after a success, so damage that was found once fails every upload until it is repaired.
 Status Upload::check_repository() const {
+  if (!restic_.reads_back) return {};  // Even a check without data reads the trees, which lie among the data.
   const std::string mark = directory_ + '/' + kCheckMark + hex(token_of_key(restic_.repository)).substr(0, 8);
   int64_t part = 0;
   std::ifstream(mark) >> part;

@@ -19,8 +19,8 @@ class Upload {
   static Result<Upload> prepare(const Restic& restic, const std::string& directory);
 
   // Checks the backup's checksums, makes the repository if there is none, and returns the new snapshot's id.
-  // It succeeds only if the repository then passes a check, and uploads again what the repository has lost. A
-  // repair adds a warning to `backup`.
+  // With Restic::reads_back, it succeeds only if the repository then passes a check, and uploads again what
+  // the repository has lost. A repair adds a warning to `backup`.
   Result<std::string> send(BackupInfo& backup, const BackupProgressCallback& on_progress) const;
   // Keeps the new snapshot, and `keep` - 1 earlier ones of the same series and directory.
   Status remove_old(const BackupInfo& backup, const std::string& snapshot, uint32_t keep) const;

@@ -103,7 +103,8 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
               [call, bucket] { call->respond({.status = 201, .body = bucket_json(bucket)}); });
 }
 
-// The document has only the name if the node is stopping, or the bucket has been dropped meanwhile.
+// The document has only the name if the caller may not list buckets, the node is stopping, or the bucket has
+// been dropped meanwhile.
 std::string changed_bucket_json(const std::string& name, const ClientReply& reply) {
   if (const auto* buckets = get_body_if<std::vector<BucketInfo>>(&reply.body)) {
     for (const BucketInfo& bucket : *buckets) {
@@ -129,6 +130,8 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
     return call->fail(
         invalid_argument("the body changes nothing: give r, w, ttl, scope, max_size or indexes"));
   make_change(call, ClientChangeBucket{call->tail, change}, [call] {
+    if (!call->caller.principal.has(Role::kMonitor))
+      return call->respond({.body = changed_bucket_json(call->tail, {})});
     call->submit({ClientBuckets{}, kRequestTimeoutDefault}, [call](const ClientReply& reply) {
       call->respond({.body = changed_bucket_json(call->tail, reply)});
     });
@@ -141,18 +144,25 @@ void handle_drop_bucket(const HttpCallPtr& call) {
   });
 }
 
+// The node checks the role, because a declaration that changes nothing needs only one on its bucket.
+HttpRoute for_any_token(HttpRoute route) {
+  route.role = Role::kNone;
+  route.takes_any_token = true;
+  return route;
+}
+
 }  // namespace
 
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
-  routes.add(admin_route(
+  routes.add(for_any_token(admin_route(
       "POST", "/v1/buckets",
       {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},
-      handle_create_bucket));
-  routes.add(
+      handle_create_bucket)));
+  routes.add(for_any_token(
       admin_route("PATCH", "/v1/buckets/{name}",
                   {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},
-                  handle_change_bucket));
+                  handle_change_bucket)));
   routes.add({.method = "DELETE",
               .path = "/v1/buckets/{name}",
               .role = Role::kAdmin,
