@@ -14,10 +14,9 @@ std::optional<Status> answer_to_declaration(const Principal& principal, const Cl
   if ((create == nullptr && change == nullptr) || principal.has(Role::kAdmin)) return std::nullopt;
   const std::string& name = create != nullptr ? create->bucket.name : change->name;
   if (!principal.has(Role::kRead, name) || ring.find_bucket(name) == nullptr) return std::nullopt;
-  const Result<RingDescription> edited =
-      create != nullptr ? new_bucket(create->bucket)(ring) : changed_bucket(name, change->change)(ring);
-  if (edited.ok() && edited->buckets != ring.buckets) return std::nullopt;
-  return edited.status();
+  if (create != nullptr) return new_bucket(create->bucket)(ring).status();
+  const Result<RingDescription> changed = changed_bucket(name, change->change)(ring);
+  return changed.ok() && changed->buckets == ring.buckets ? std::optional(Status()) : std::nullopt;
 }
 
 }  // namespace ringkv

@@ -220,6 +220,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .release = settings_.release,
                                  .backups = opened.backups,
                                  .labels = settings_.labels};
+  const bool has_old_reserve = opened.has_old_reserve;
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.life, std::move(opened),
                                  life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
@@ -261,7 +262,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
           .fill_open_use = [this](MemberTls& report) { security_.access().fill_open_use(report); }},
       settings_.founding_rules.nodes_expected);
   request_counts_.by_bucket().set_buckets(ring()->buckets);
-  disk_space_.on_opened(*life_, space);
+  disk_space_.on_opened(*life_, space, has_old_reserve);
   member_->start([this](Status greeted) { on_greeted(std::move(greeted)); });
   return {};
 }

@@ -432,11 +432,14 @@ struct AsioTransport::Impl {
 
   // ---- reading
 
+  static bool reads_ahead(const Connection& connection) {
+    return connection.door != nullptr && connection.door->listener().reads_ahead;
+  }
+
   bool may_read(Connection& connection) {
     if (connection.state != State::kOpen) return true;
     if (connection.unsent() > kUnsentBytesMax) connection.paused = true;
-    if (connection.paused && connection.door != nullptr && connection.door->listener().reads_ahead)
-      return !connection.held;
+    if ((connection.paused || connection.writing) && reads_ahead(connection)) return !connection.held;
     return !connection.paused && !connection.held && connection.input.size() < kInputBytesMax;
   }
 
@@ -539,6 +542,7 @@ struct AsioTransport::Impl {
   void wait_writable(Connection& connection, Stream::Wait wait) {
     connection.writing = true;
     await(connection, WatchedSocket::Step::kWrite, wait_or(wait, Stream::Wait::kWritable));
+    if (connection.state == State::kOpen && reads_ahead(connection)) wait_readable(connection);
   }
 
   void on_output_left(Connection& connection, size_t bytes) {

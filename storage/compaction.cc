@@ -12,7 +12,8 @@ uint64_t stored_bytes(const Engine& engine) {
 
 Result<CompactReport> compact_store(Engine& engine) {
   const uint64_t before = stored_bytes(engine);
-  for (const Family family : {Family::kData, Family::kDigests, Family::kHints, Family::kIndexes}) {
+  for (const Family family :
+       {Family::kData, Family::kDigests, Family::kHints, Family::kMeta, Family::kIndexes}) {
     if (Status status = engine.reclaim(family, "", above_all_keys()); !status.ok()) return status;
   }
   return CompactReport{.bytes_before = before, .bytes_after = stored_bytes(engine)};

@@ -750,7 +750,7 @@ ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan
 
 // ---- Buckets
 
-// Once this call has succeeded, every member serves the bucket. A client needs the role admin.
+// Once this call has succeeded, every member serves the bucket. A change needs the role admin.
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
 // Changes those of r, w, ttl, scope and max_bytes that were set, and adds or drops the given indexes. A

@@ -111,8 +111,10 @@ Result<uint64_t> next_generation(Engine& engine) {
   const Result<std::string> last = read_meta(engine, kGenerationKey);
   if (!last.ok()) return last.status();
   const uint64_t generation = number_from(*last) + 1;
-  if (Status status = write_meta(engine, kGenerationKey, std::to_string(generation)); !status.ok())
-    return status;
+  const std::unique_ptr<Batch> batch = engine.new_batch();
+  batch->put(Family::kMeta, kGenerationKey, std::to_string(generation));
+  if (generation == 1) batch->put(Family::kMeta, kFullReserveKey, "1");
+  if (Status status = engine.write(*batch, true); !status.ok()) return status;
   return generation;
 }
 
@@ -258,6 +260,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
   if (!sync_progress.ok()) return sync_progress.status();
+  const Result<std::string> full_reserve = read_meta(engine, kFullReserveKey);
+  if (!full_reserve.ok()) return full_reserve.status();
   Result<SavedIndexes> indexes = recover_indexes(engine, *generation);
   if (!indexes.ok()) return indexes.status();
   // A recovery from damage forgets the batch numbers. That may also have been the last boot, if it crashed
@@ -288,7 +292,8 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .ballot_ceiling = number_from(*ballot_ceiling),
                      .sync_progress_record = *std::move(sync_progress),
                      .last_batch = last_batch,
-                     .indexes = *std::move(indexes)};
+                     .indexes = *std::move(indexes),
+                     .has_old_reserve = full_reserve->empty()};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.

@@ -330,7 +330,7 @@ class Store(Addresses):
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
                       change_existing: bool = False, scope: Scope | None = None, max_bytes: int | None = None,
                       indexes: Mapping[str, Sequence[str]] | None = None, timeout: Duration | None = None) -> None:
-        """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A client needs the role admin.
+        """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A change needs the role admin.
 
         `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions. It
         can't have the scope "local". `max_bytes` is a soft limit for one copy of the keys and values.

@@ -20,6 +20,7 @@
 #include "storage/rocksdb/rocksdb_log.h"
 #include "storage/rocksdb/rocksdb_log_recovery.h"
 #include "storage/rocksdb/rocksdb_lost_log.h"
+#include "storage/rocksdb/rocksdb_newer_tables.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_set_aside.h"
 #include "storage/rocksdb/rocksdb_threads.h"
@@ -368,6 +369,7 @@ std::shared_ptr<rocksdb::Env> new_rocksdb_memory_env() {
 Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& options, OpenMode mode) {
   if (Status status = check_presence(options); !status.ok()) return status;
   if (Status status = check_manifest(env, options.path); !status.ok()) return status;
+  if (Status status = check_table_formats(env, options.path); !status.ok()) return status;
   const std::shared_ptr<rocksdb::Env> guarded_env = guard_writes(env, options.path);
   const RocksdbTuning tuning = tune_rocksdb(*guarded_env, options);
   if (Status status = start_rocksdb_threads(tuning.database); !status.ok()) return status;

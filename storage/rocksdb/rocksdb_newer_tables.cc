@@ -5,7 +5,9 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/text.h"
 
@@ -19,8 +21,6 @@ constexpr size_t kTableFooterBytes = 53;
 constexpr size_t kFormatInFooter = 41;
 constexpr int kRocksdbRelease = ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR;
 constexpr int kTableFormatKnown = kRocksdbRelease >= 1004 ? 7 : kRocksdbRelease >= 806 ? 6 : 5;
-
-}  // namespace
 
 Status check_table_format(rocksdb::Env& env, const std::filesystem::path& table) {
   uint64_t bytes = 0;
@@ -40,6 +40,18 @@ Status check_table_format(rocksdb::Env& env, const std::filesystem::path& table)
                          ", which this build's RocksDB ", ROCKSDB_MAJOR, ".", ROCKSDB_MINOR,
                          " can't read. Nothing was moved. ",
                          "Start the node with a build that has the newer RocksDB, and run `kvctl compact`"));
+}
+
+}  // namespace
+
+Status check_table_formats(rocksdb::Env& env, const std::filesystem::path& database) {
+  std::vector<std::string> names;
+  if (!env.GetChildren(database.string(), &names).ok()) return {};
+  for (const std::string& name : names) {
+    if (!name.ends_with(".sst")) continue;
+    if (Status status = check_table_format(env, database / name); !status.ok()) return status;
+  }
+  return {};
 }
 
 }  // namespace ringkv

@@ -10,8 +10,8 @@
 
 namespace ringkv {
 
-// Call it for a table that can't be read. Returns UNAVAILABLE, with the remedy, if the file's footer has a
-// format that this build doesn't know.
-Status check_table_format(rocksdb::Env& env, const std::filesystem::path& table);
+// Reads the footer of each table file of a closed database. Returns UNAVAILABLE, with the remedy, if one has
+// a format that this build doesn't know. It passes over the files that it can't read.
+Status check_table_formats(rocksdb::Env& env, const std::filesystem::path& database);
 
 }  // namespace ringkv

@@ -11,7 +11,6 @@
 #include "base/text.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
 #include "storage/rocksdb/rocksdb_durable_files.h"
-#include "storage/rocksdb/rocksdb_newer_tables.h"
 #include "storage/rocksdb/rocksdb_versions.h"
 
 namespace ringkv {
@@ -122,7 +121,6 @@ Result<LostRanges> SetAside::judge(const std::vector<Table>& live) const {
   for (const Table& table : live) {
     std::string damage = damage_of(table);
     if (damage.empty()) continue;
-    if (Status format = check_table_format(env_, path_ / table.name); !format.ok()) return format;
     if (table.range.family == Family::kMeta) {
       return corruption(
           cat("table file ", (path_ / table.name).string(), " is damaged (", damage,

@@ -51,7 +51,7 @@ class Tasks(unittest.TestCase):
             wait_until(lambda: not any(tasks_of(n2).values()), "the scrub to end")
             self.assertEqual(n2.kvctl("tasks", "resume").returncode, DONE)
             time.sleep(0.5)
-            self.assertEqual([statistic(n2, name, "scrub.records") for name in ("n1", "n2", "n3")], [0] * 3)
+            self.assertEqual([statistic(n2, node, "scrub.records") for node in cluster.live()], [0] * 3)
             self.assertEqual(n2.json("scrub")["records"], 600)
 
     def test_hints_go_first_and_give_their_disk_back(self):
@@ -61,11 +61,11 @@ class Tasks(unittest.TestCase):
             wait_converged(n1)
             cluster["n3"].end()
             load(n1, ((f"k{i}", random.randbytes(25_000).hex()) for i in range(1000)))
-            self.assertGreater(statistic(n1, "n1", "engine.hint_table_bytes"), 10_000_000)
+            self.assertGreater(statistic(n1, n1, "engine.hint_table_bytes"), 10_000_000)
             cluster["n3"].start()
             wait_hints_drained(n1)
-            self.assertEqual(statistic(n1, "n3", "rounds.keys_received"), 0)
-            wait_until(lambda: statistic(n1, "n1", "engine.hint_table_bytes") < 1_000_000, "the space to be freed", 60)
+            self.assertEqual(statistic(n1, cluster["n3"], "rounds.keys_received"), 0)
+            wait_until(lambda: statistic(n1, n1, "engine.hint_table_bytes") < 1_000_000, "the space to be freed", 60)
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ def healthy_cluster(size, partitions, racks=3):
         "lag": {"pairs": pairs, "unreachable": []},
         "hints": {"hints": 0, "bytes": 0, "peers": [], "unreachable": []},
         "transfers": {"members": [], "unreachable": []},
+        "tasks": {"members": [], "unknown": [], "unreachable": []},
         "hot": {"keys": [], "requests": 0, "seconds": 12, "unreachable": []},
         "history": {"interval_s": 5, "samples": samples, "members": [], "unreachable": []},
     }

@@ -408,7 +408,7 @@ class OneNode(unittest.TestCase):
         self.assertEqual([text for text in browser.texts("p") if "did not send" in text],
                          [f"The node did not send {what}."
                           for what in ("the ring", "its history", "the lag", "the hints", "the transfers",
-                                       "the hot keys")])
+                                       "the tasks", "the hot keys")])
 
     def test_hot_keys_are_shown_as_text_with_their_remedy(self):
         documents = healthy_cluster(3, 8)

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import re
+import socket
 import time
 import unittest
 
@@ -191,8 +192,17 @@ class Limits(PortTest):
         replies = b"$30\r\n" + b"x" * 30 + b"\r\n"
         self.assertTrue(client.input.read(len(replies) * 1_000_000) == replies * 1_000_000)
 
+    def test_a_long_pipeline_goes_on_while_its_few_replies_are_stuck(self):
+        client = self.connect()
+        client.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+        self.call("SET", "k", "v" * 100)
+        client.send(encode("GET", "k") * 100_000 + encode("SET", "large", "x" * MIB) * 60)
+        replies = [client.read().value for _ in range(100_060)]
+        self.assertEqual(replies, [b"v" * 100] * 100_000 + [b"OK"] * 60)
+
     def test_a_pipeline_beyond_the_limit_ends_with_an_error(self):
         client = self.connect()
+        client.socket.settimeout(120)
         client.send(encode("ECHO", "x" * MIB) * 200)
         replies = client.read_until_closed()
         self.assertRegex(replies[-1].value, b"128.* MiB of commands wait behind unread replies")

@@ -203,6 +203,7 @@ class SeveralNodes(SentinelTest):
     def test_subscribers_hear_of_a_lost_node_only_if_they_may_use_it(self):
         sentinel, lost = self.start(2)
         self.ctl(sentinel, "bucket", "set", "", "--r", "1", "--w", "1")  # The survivor keeps a quorum.
+        self.ctl(sentinel, "put", "first", "put")  # Before it, the survivor would need the other voter.
         chosen = self.wait_agreed([sentinel, lost])
         stays, moves = (SOURCES[chosen.index(node.resp_port)] for node in (sentinel, lost))
         subscribe, message = "SUBSCRIBE +switch-master", switch(lost.resp_port, sentinel.resp_port)

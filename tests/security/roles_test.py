@@ -106,7 +106,7 @@ class Roles(unittest.TestCase):
             self.assertEqual(answer.returncode, code, answer.stderr)
         self.assertIn(b"BUCKET_EXISTS", ask(token, "POST", "/v1/buckets", '{"name": "declared"}').body)
         for change, status in (({"indexes": {"by-n": ["n:number"]}}, 200), ({"indexes": {"by-m": ["m"]}}, 403),
-                               ({"ttl": "1h"}, 403)):
+                               ({"indexes": {"by-n": ["m"]}}, 403), ({"ttl": "1h"}, 403)):
             self.assertEqual(ask(token, "PATCH", "/v1/buckets/declared", json.dumps(change)).status, status)
 
     def test_a_monitor_sees_every_report_but_no_key_or_value(self):
@@ -117,8 +117,11 @@ class Roles(unittest.TestCase):
             with self.subTest(method=method, path=path):
                 target = path.replace("{key}", "private-key?bucket=carts").replace("nodes/{name}", "nodes/n1")
                 self.assertEqual(ask(None, method.upper(), target).status, 200 if role == "none" else 401)
-                answer = ask(token, method.upper(), target)
-                self.assertEqual(answer.status, 200 if role in ("none", "any", "monitor") else 403, answer.body)
+                declaration = {("post", "/v1/buckets"): '{"name": "carts"}',
+                               ("patch", "/v1/buckets/{name}"): '{"r": 1}'}.get((method, path))
+                answer = ask(token, method.upper(), target, declaration)
+                is_allowed = role in ("none", "any", "monitor") and not declaration
+                self.assertEqual(answer.status, 200 if is_allowed else 403, answer.body)
                 for secret in (b"private-", base64.b64encode(b"private-k")):
                     self.assertNotIn(secret, answer.body)
 

@@ -11,6 +11,7 @@
 #include "client/api/admin/plan_sizes.h"
 #include "client/api/admin/scrub_follower.h"
 #include "client/api/calls/reply_result.h"
+#include "util/address.h"
 
 namespace ringkv {
 namespace {
@@ -368,8 +369,15 @@ std::vector<std::string> Admin::http_addresses() {
     if (member.state == "down" || ++asked > kMembersAskedMax) continue;
     const ClientReply reply = quick.ask({ClientHistory{member.name}, {}});
     const auto* history = get_body_if<HistoryReport>(&reply.body);
-    if (history != nullptr && history->process && !history->process->http_address.empty())
-      addresses.push_back(history->process->http_address);
+    if (history == nullptr || !history->process) continue;
+    Result<HostPort> address = host_port_from(history->process->http_address);
+    if (!address.ok()) continue;
+    if (address->host == "0.0.0.0" || address->host == "::") {  // Nobody can dial these.
+      const Result<HostPort> advertised = host_port_from(member.client_address);
+      if (!advertised.ok()) continue;
+      address->host = advertised->host;
+    }
+    addresses.push_back(address->to_text());
   }
   return addresses;
 }

@@ -44,6 +44,13 @@ bool RespConnection::must_save_memory() const {
   return !runs_.empty() && node().budget.upload_bytes() > DoorBudget::kAllUploadBytesMax / 4;
 }
 
+// Several long pipelines must leave a part of the ports' budget to other clients.
+bool RespConnection::is_pipeline_full() const {
+  const bool is_budget_short = node().budget.upload_bytes() > DoorBudget::kAllUploadBytesMax / 4 * 3;
+  return state_ == State::kOpen &&
+         waiting_bytes_ > (is_budget_short ? kRespRunsBytesMax : kRespPipelineBytesMax);
+}
+
 bool RespConnection::has_room() const {
   const size_t unsent_max = must_log_in() ? DoorBudget::kSmallBytesMax : kUnsentBytesMax;
   return order_.has_room() && runs_.size() < kRespRunsMax &&
@@ -65,7 +72,7 @@ size_t RespConnection::on_bytes(std::string_view available) {
     served_bytes_ = waiting_bytes_ = 0;
     return available.size();
   }
-  has_paused_reading_ = waiting_bytes_ > 0 && must_save_memory();
+  has_paused_reading_ = waiting_bytes_ > 0 && must_pause_reading();
   if (has_paused_reading_) node().transport.pause_reading(session_.id);
   return served_bytes_ < waiting_bytes_ / 16 ? 0 : std::exchange(served_bytes_, 0);
 }
@@ -113,12 +120,11 @@ void RespConnection::count_input() {
   const size_t bytes = waiting_bytes_ + parser_.held_bytes() + dispatcher_.held_bytes();
   if (must_log_in() && bytes > DoorBudget::kSmallBytesMax)
     return refuse_and_close(invalid_argument("too many commands before AUTH"));
-  const bool is_too_long = waiting_bytes_ > kRespPipelineBytesMax;
-  if (!is_too_long && shared_.memory.set(input_bytes_, bytes)) return;
-  const std::string why =
-      is_too_long
-          ? cat("more than ", human_bytes(kRespPipelineBytesMax), " of commands wait behind unread replies")
-          : cat(human_bytes(node().budget.upload_bytes()), " of commands are buffered");
+  if (shared_.memory.set(input_bytes_, bytes)) return;
+  drop_commands(cat(human_bytes(node().budget.upload_bytes()), " of commands are buffered"));
+}
+
+void RespConnection::drop_commands(const std::string& why) {
   node().log.warning("node", cat("Redis client ", session_.remote.address, " is being disconnected: ", why));
   refuse_and_close(overloaded(cat(why, ", so this one and all after it were dropped")));
 }
@@ -176,7 +182,7 @@ void RespConnection::write_replies() {
     runs_.pop_front();
     ++first_run_;
   }
-  if (has_paused_reading_ && !must_save_memory()) {
+  if (has_paused_reading_ && !must_pause_reading()) {
     has_paused_reading_ = false;
     node().transport.resume_reading(session_.id);
   }
@@ -244,7 +250,14 @@ void RespConnection::check_progress(const DoorTick& tick) {
                             waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
                             dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
   if (!runs_.empty() || !holds_memory) return progress_.begin_window(tick.now);
-  if (!progress_.is_too_slow(tick, must_read ? kReadingWindow : ProgressWatch::kUploadWindow)) return;
+  const bool is_stuck =
+      is_pipeline_full() && unsent > 0;  // The client can't send, and may read only afterwards.
+  if (!progress_.is_too_slow(tick, must_read && !is_stuck ? kReadingWindow : ProgressWatch::kUploadWindow))
+    return;
+  if (is_stuck) {
+    progress_.begin_window(tick.now);
+    return drop_commands(cat(human_bytes(waiting_bytes_), " of commands wait behind unread replies"));
+  }
   if (must_read) return node().budget.end_slow_reader(session_.id);
   const std::string why =
       cat("a large command or transaction arrived too slowly: ", human_bytes(progress_.window_bytes()),

@@ -67,10 +67,13 @@ class RespConnection {
   const DoorSurroundings& node() const { return session_.port.node; }
   bool must_log_in() const;
   bool must_save_memory() const;
+  bool is_pipeline_full() const;
+  bool must_pause_reading() const { return must_save_memory() || is_pipeline_full(); }
   bool has_room() const;
   size_t serve(std::string_view available);
   void accept(RespTask task, size_t bytes_behind = 0);
   void count_input();
+  void drop_commands(const std::string& why);
   void refuse_and_close(const Status& why);
   bool check_logged_in();
   RespRun* find_run(uint64_t number);

@@ -124,10 +124,10 @@ std::map<std::string, RoleSet> roles_by_route() {
        "GET /v1/tasks", "GET /v1/stats", "GET /v1/history", "GET /v1/plan", "GET /v1/buckets",
        "GET /v1/sites", "GET /v1/usage", "GET /v1/nodes/{name}"});
   add(kEveryRole, {"GET /v1/whoami", "GET /v1/slow"});
-  add(kAdminRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}", "POST /v1/plan", "POST /v1/plan/commit",
-                   "POST /v1/plan/cancel", "PUT /v1/throttle", "POST /v1/tasks/pause",
-                   "POST /v1/tasks/resume", "POST /v1/repair", "POST /v1/scrub", "POST /v1/purge",
-                   "PATCH /v1/sites/{name}", "DELETE /v1/buckets/{name}"});
+  add(kEveryRole, {"POST /v1/buckets", "PATCH /v1/buckets/{name}"});  // The node checks their requests.
+  add(kAdminRole, {"POST /v1/plan", "POST /v1/plan/commit", "POST /v1/plan/cancel", "PUT /v1/throttle",
+                   "POST /v1/tasks/pause", "POST /v1/tasks/resume", "POST /v1/repair", "POST /v1/scrub",
+                   "POST /v1/purge", "PATCH /v1/sites/{name}", "DELETE /v1/buckets/{name}"});
   return table;
 }
 

@@ -363,6 +363,7 @@ TEST(RocksdbSetAside, LeavesATableOfANewerFormatWhereItIs) {
   const auto refused = open_aside(world.path);
   ASSERT_FALSE(refused.ok());
   EXPECT_NE(refused.status().message().find("a newer RocksDB has written"), std::string::npos);
+  EXPECT_EQ(open_small_rocksdb(world.path).status().message(), refused.status().message());
   EXPECT_TRUE(fs::exists(table));
   EXPECT_FALSE(fs::exists(world.damaged));
 }

@@ -187,6 +187,10 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
   return entries;
 }
 
+std::string unchecked_note(const Status& why) {
+  return "note: the rows are not checked against the bucket's indexes: " + why.message();
+}
+
 Status check_indexes(Session& session, LoadInput& input) {
   const Result<Survey> survey = survey_of_bucket(session);
   if (!survey.ok()) return survey.status();
@@ -205,8 +209,7 @@ int run_dry(const Target& target, const LoadVerb& verb) {
   if (const Status status = input.open_rejected(/*append=*/false); !status.ok()) return fail(status);
   Result<Session> session = Session::open(target);
   const Status checks = session.ok() ? check_indexes(*session, input) : session.status();
-  if (!checks.ok() && !target.bucket.empty())
-    input.say("note: the rows are not checked against the bucket's indexes: " + checks.message());
+  if (!checks.ok() && !target.bucket.empty()) input.say(unchecked_note(checks));
   const Result<uint64_t> entries = check_rows(input, verb);
   flush_out();
   if (!entries.ok()) {
@@ -226,7 +229,9 @@ int run(Session& session, const LoadVerb& verb) {
   if (!ring.ok()) return fail(ring.status());
   const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
   if (!input.ok()) return fail(input.status());
-  (void)check_indexes(session, **input);  // A node that can't answer a survey has no indexes.
+  // Any other error comes from a release that has neither surveys nor indexes.
+  if (const Status checks = check_indexes(session, **input); may_pass(checks))
+    (*input)->say(unchecked_note(checks));
   return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }
 
