@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2034,SC2154
 # Measures the tail latency of a light load on three nodes: calm, and beside each kind of background work. Each run
 # uses a new cluster, and takes about two minutes. tools/demos/catchup.sh sources this file.
 
