@@ -43,6 +43,11 @@ class Indexes(OneNodeTest):
     def keys(self, **query: object) -> list[str]:
         return [row["key"] for row in self.rows(**query)]
 
+    def test_half_a_surrogate_pair_is_found_as_it_was_stored(self) -> None:
+        self.create("name")
+        self.fill({"cut": {"name": "a\ud83d"}})
+        self.assertEqual(self.keys(equal=json.dumps(["a\ud83d"])), ["cut"])
+
     def test_rows_sort_by_their_fields_within_bounds(self) -> None:
         self.create("status", "age:number")
         self.fill({"c": {"status": "open", "age": 10}, "b": {"status": "open", "age": "9"},
