@@ -28,7 +28,7 @@ class Lifecycle {
     kFailed  // The store has failed, and waits to be opened again.
   };
 
-  // What the texts below need to know of the node's other parts.
+  // refusal() builds its message from these facts, which the node's other parts know.
   struct Circumstances {
     std::string_view name;
     std::string disk_failure;  // the last one, without users' keys

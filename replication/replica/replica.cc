@@ -119,7 +119,7 @@ void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
   }
 }
 
-// What the slice has changed, or has found here already, may still be on its way to the disk.
+// The slice's records may not be on the disk yet, even those that were here already.
 void Replica::end_in_slice(const Merge& merge, Status status, MessageOutbox& outbox) {
   const auto at = slices_.find(merge.put.request);
   CHECK(at != slices_.end());

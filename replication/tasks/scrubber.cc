@@ -176,8 +176,8 @@ void Scrubber::answer(Run& run, ClientReply reply, MessageOutbox& outbox) {
   environment_.answer(std::exchange(run.waiting, std::nullopt)->requester, std::move(reply), outbox);
 }
 
-// What was found is the answer. A mere failure would be tried again, on a store that has been mended
-// meanwhile.
+// The answer lists the damage that the scrub has found. After a mere failure, the client would try again on a
+// store that has been mended meanwhile.
 void Scrubber::break_off(Run& run, const Status& why, MessageOutbox& outbox) {
   if (run.report.problems.empty()) return answer(run, refusal(why), outbox);
   run.report.problems.push_back(cat("the scrub didn't finish: ", why.message()));

@@ -55,7 +55,7 @@ class SightOfNodes {
       last_slice_[node] = theirs;
     } else if (const auto* slice = std::get_if<SlicePut>(&letter.message)) {
       for (const SlicePut::Entry& put : slice->entries) {
-        // What is let go is so by what came with the leaves.
+        // An entry without a floor removes versions, and rests on the source's leaves.
         const bool comes_from_there = put.floor != nullptr;
         const auto& sight = comes_from_there ? last_slice_[node] : last_leaves_[{node, put.place.partition}];
         if (const auto seen = sight->find(put.key); seen != sight->end()) add(node, put.key, seen->second);

@@ -57,7 +57,7 @@ IndexFit::IndexFit(const BucketInfo& bucket, bool has_semicolons)
 
 IndexFit::~IndexFit() = default;
 
-// Of several values, only the last one is checked.
+// If a row has several values, this function checks only the last one.
 void IndexFit::add(const LoadEntry& entry, const LineRange& lines) {
   const std::vector<IndexDescription>& indexes = counts_->indexes;
   if (indexes.empty()) return;
