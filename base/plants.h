@@ -1,7 +1,8 @@
 // Faults planted in the code, so that the simulator and some tests can be seen to find them.
 //
 // Only a build with RINGKV_PLANTS contains them. In any other build, planted() is false at compile time, and
-// nothing is left of the code that it guards.
+// nothing is left of the code that it guards. A fault stands on a line of its own, never inside a rule's
+// expression, so that the rule reads without it.
 #pragma once
 
 #include <cstdint>

@@ -48,8 +48,8 @@ class SlotTable {
 
   Record* find(Number number) const {
     const Slot& slot = slots_[number & (slots_.size() - 1)];
-    return slot.record && (slot.number == number || planted(Plant::kIgnoreGeneration)) ? &**slot.record
-                                                                                       : nullptr;
+    if (planted(Plant::kIgnoreGeneration) && slot.record) return &**slot.record;
+    return slot.record && slot.number == number ? &**slot.record : nullptr;
   }
   Record& at(Number number) const {
     Record* record = find(number);

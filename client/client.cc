@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <new>
 #include <system_error>
 #include <thread>
 #include <utility>

@@ -53,9 +53,9 @@ void ClientRequests::hedge(Number number, Request& request) {
 
 // Such a get is always answered as unconfirmed.
 bool ClientRequests::reads_below_majority(const Request& request) const {
+  if (planted(Plant::kDropUnconfirmedHedge)) return false;
   const std::shared_ptr<const ClientRoutes>& routes = router_.routes();
-  if (routes == nullptr || planted(Plant::kDropUnconfirmedHedge)) return false;
-  return routes->reads_below_majority(std::get<ClientGet>(request.request.body));
+  return routes != nullptr && routes->reads_below_majority(std::get<ClientGet>(request.request.body));
 }
 
 // Anything less than the first node may yet say is dropped, and nothing is learnt from it: the next blind put

@@ -40,8 +40,8 @@ std::vector<Token> changed_tokens(const TokenRanges& compared, std::span<const F
       for (; !found.empty() && found.front().token < listed.token; found = found.subspan(1))
         changed.push_back(found.front().token);
       const bool is_found = !found.empty() && found.front().token == listed.token;
-      const bool is_same = is_found ? found.front().hash == listed.hash && listed.hash != kNoFingerprint
-                                    : planted(Plant::kOnlyNewFingerprints);
+      if (planted(Plant::kOnlyNewFingerprints) && !is_found) continue;
+      const bool is_same = is_found && found.front().hash == listed.hash && listed.hash != kNoFingerprint;
       if (!is_same) changed.push_back(listed.token);
       if (is_found) found = found.subspan(1);
     }

@@ -14,7 +14,8 @@ Place place_of(const Placement& placement, std::string_view bucket, std::string_
   const Separator separator = bucket_separator(bucket);
   place.token =
       placement.token(separator ? group_digest_of(bucket, key, separator) : own_group_of(place.digest));
-  place.tag = planted(Plant::kContextOfGroup) ? KeyTag{place.token} : key_tag_of(place.digest);
+  place.tag = key_tag_of(place.digest);
+  if (planted(Plant::kContextOfGroup)) place.tag = KeyTag{place.token};
   place.partition = partition_of(place.token, placement.partitions);
   place.leaf = leaf_of(place.token, placement.partitions);
   place.storage_key = storage_key(place.token, bucket, key);

@@ -101,8 +101,8 @@ Result<Lookup> RecordStore::look_up(const Place& place, std::string& bytes, Engi
 
 void RecordStore::remember(const Place& place, std::string_view bytes, Wanted wanted,
                            BatchNumber last_committed_when_asked) {
-  const bool overtaken = changes_->changed_after(place.identity, last_committed_when_asked) &&
-                         !planted(Plant::kKeepOvertakenRead);
+  bool overtaken = changes_->changed_after(place.identity, last_committed_when_asked);
+  if (planted(Plant::kKeepOvertakenRead)) overtaken = false;
   if (!bytes.empty() && !overtaken) keep(place, bytes, wanted);
 }
 
@@ -288,7 +288,9 @@ void RecordStore::discard(const Place& place, const RecordHead& before) {
   open_batch_->erase(Family::kData, place.storage_key);
   open_batch_->erase(Family::kDigests, transient_key(place.storage_key));
   update_leaf(place, before, {});
-  if (lists_changes_at(place) && !planted(Plant::kIndexSkipsErasure)) list_change(place, nullptr, before);
+  bool is_listed = lists_changes_at(place);
+  if (planted(Plant::kIndexSkipsErasure)) is_listed = false;
+  if (is_listed) list_change(place, nullptr, before);
   pin(place, {});
 }
 
@@ -391,7 +393,8 @@ void RecordStore::drop(Partition partition, const VersionVector& own_lives) {
 
 Status RecordStore::finish_leaf_check(LeafCheck check, const LeafSums& sums) {
   const std::optional<LeafId> wrong = audit_.finish(check, sums);
-  if (!wrong || planted(Plant::kTrustAbsence)) return {};
+  if (planted(Plant::kTrustAbsence)) return {};
+  if (!wrong) return {};
   return unavailable(cat("has lost data: ", note_loss(*wrong / kLeavesPerPartition),
                          "; it will fetch the other owners' copies"));
 }

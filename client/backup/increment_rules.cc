@@ -7,8 +7,6 @@
 
 namespace ringkv::backup {
 
-uint64_t fingerprint_in(const std::string& hash) { return from_hex(hash).value_or(kNoFingerprint); }
-
 IncrementRules::IncrementRules(const std::vector<SurveyedBucket>& of_parent,
                                const std::vector<SurveyedBucket>& buckets, uint64_t now_ms)
     : now_ms_(now_ms) {
@@ -24,12 +22,15 @@ IncrementRules::IncrementRules(const std::vector<SurveyedBucket>& of_parent,
 // The records of a dropped bucket still match their lines until the owners have erased them.
 void IncrementRules::add_line(Token token, const std::string& bucket, const std::string& hash,
                               std::vector<Fingerprint>& fingerprints) const {
-  const bool is_dropped = dropped_.contains(bucket) && !planted(Plant::kTrustDroppedBucket);
-  add_fingerprint({token, is_dropped ? kNoFingerprint : fingerprint_in(hash)}, fingerprints);
+  bool is_dropped = dropped_.contains(bucket);
+  if (planted(Plant::kTrustDroppedBucket)) is_dropped = false;
+  add_fingerprint({token, is_dropped ? kNoFingerprint : from_hex(hash).value_or(kNoFingerprint)},
+                  fingerprints);
 }
 
 bool IncrementRules::has_expired(uint64_t expires_at_ms) const {
-  return expires_at_ms != 0 && expires_at_ms <= now_ms_ && !planted(Plant::kKeepExpiredLine);
+  if (planted(Plant::kKeepExpiredLine)) return false;
+  return expires_at_ms != 0 && expires_at_ms <= now_ms_;
 }
 
 }  // namespace ringkv::backup

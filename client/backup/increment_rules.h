@@ -13,8 +13,6 @@
 
 namespace ringkv::backup {
 
-uint64_t fingerprint_in(const std::string& hash);
-
 class IncrementRules {
  public:
   IncrementRules() = default;
@@ -29,8 +27,8 @@ class IncrementRules {
   bool has_expired(uint64_t expires_at_ms) const;
 
  private:
-  std::set<std::string>
-      dropped_;  // The parent has these buckets, and they are gone or have been created anew.
+  // The parent has these buckets, and they are gone or have been created anew.
+  std::set<std::string> dropped_;
   uint64_t now_ms_ = 0;
 };
 

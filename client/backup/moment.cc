@@ -29,8 +29,8 @@ bool wants_another_cut(const Result<CutReport>& report, int tries) {
 
 ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
                             const std::optional<std::string>& bucket) {
-  ClusterSurvey survey{before.cluster_id, planted(Plant::kBucketsBeforeCut) ? before.buckets : cut.buckets,
-                       cut.epoch};
+  ClusterSurvey survey{before.cluster_id, cut.buckets, cut.epoch};
+  if (planted(Plant::kBucketsBeforeCut)) survey.buckets = before.buckets;
   std::erase_if(survey.buckets,
                 [&](const SurveyedBucket& one) { return bucket && one.settings.name != *bucket; });
   for (const SurveyedMember& member : cut.members) {
@@ -43,7 +43,8 @@ ClusterSurvey survey_of_cut(const Survey& cut, const ClusterSurvey& before,
 }
 
 bool PageSources::is_one_moment() const {
-  return !cuts.contains(0) && (cuts.size() == 1 || planted(Plant::kMixCuts));
+  if (planted(Plant::kMixCuts)) return !cuts.contains(0);
+  return !cuts.contains(0) && cuts.size() == 1;
 }
 
 }  // namespace ringkv::backup

@@ -172,8 +172,9 @@ bool BucketMap::finish_build(Partition partition, const PartitionTally& found) {
   to_build_.erase(partition);
   // A record that can't be decoded explains a difference. Its partition is walked, and its other keys stay
   // available.
-  const bool adds_up = found.hash() == build.mapped().pinned_hash;
-  if (!adds_up && !planted(Plant::kBuildUnaudited)) {
+  bool adds_up = found.hash() == build.mapped().pinned_hash;
+  if (planted(Plant::kBuildUnaudited)) adds_up = true;
+  if (!adds_up) {
     table_.forget(partition);
     return found.has_undecodable();
   }

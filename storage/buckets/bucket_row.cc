@@ -36,7 +36,7 @@ bool RowCounts::includes(const RowCounts& part) const {
 // The hash tells whether there is a record, because the replica fills the context of an absent key.
 RowCounts counts_of(const RecordHead& head) {
   if (head.hash == Hash128()) return {};
-  if (head.content_bytes == 0 && planted(Plant::kMapSkipsTombstones)) return {};
+  if (planted(Plant::kMapSkipsTombstones) && head.content_bytes == 0) return {};
   if (head.content_bytes == 0 || head.marker) return {.records = 1};
   return {.records = 1, .keys = 1, .expiring_keys = head.transient ? 1U : 0U, .bytes = head.content_bytes};
 }

@@ -60,8 +60,8 @@ std::vector<std::pair<BucketNumber, BucketRow>> PackedRows::all() const {
 void PackedRows::set(BucketNumber bucket, const BucketRow& row) {
   if (bucket / kBucketsOfChunk >= chunks_.size()) chunks_.resize(bucket / kBucketsOfChunk + 1);
   std::string& chunk = chunks_[bucket / kBucketsOfChunk];
-  size_t missing =
-      bucket % kBucketsOfChunk;  // These buckets lie behind the chunk's end, and get the length 0.
+  // The missing buckets lie behind the chunk's end, and get the length 0.
+  size_t missing = bucket % kBucketsOfChunk;
   const size_t begin = pass_packed_rows(chunk, 0, missing);
   size_t own = 1;
   const size_t old_size = pass_packed_rows(chunk, begin, own) - begin;

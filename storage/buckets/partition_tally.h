@@ -1,7 +1,6 @@
 // Makes the rows of a partition from its records. Builds and scrubs use it.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>

@@ -104,7 +104,8 @@ void RowTable::replace_row(Partition partition, BucketNumber bucket, const Bucke
 
   memory_bytes_ -= rows.packed == nullptr ? 0 : rows.packed->memory_bytes();
   if (rows.packed == nullptr) rows.packed = std::make_shared<PackedRows>();
-  const bool is_shared = rows.packed.use_count() > 1 && !planted(Plant::kLiveMap);
+  bool is_shared = rows.packed.use_count() > 1;
+  if (planted(Plant::kLiveMap)) is_shared = false;
   if (is_shared) rows.packed = std::make_shared<PackedRows>(*rows.packed);
   rows.packed->set(bucket, after);
   if (rows.counts.records == 0) rows.packed = nullptr;

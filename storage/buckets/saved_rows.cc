@@ -56,7 +56,9 @@ std::optional<NamedRows> decode_saved_rows(std::string_view value, const Hash128
   ByteReader reader(value);
   if (reader.u8() != kSavedRowsFormat) return std::nullopt;
   const Hash128 saved_hash{.low = reader.u64(), .high = reader.u64()};
-  if (saved_hash != hash && !planted(Plant::kTrustSavedMap)) return std::nullopt;
+  bool is_stale = saved_hash != hash;
+  if (planted(Plant::kTrustSavedMap)) is_stale = false;
+  if (is_stale) return std::nullopt;
   NamedRows rows;
   while (!reader.at_end()) {
     const std::string_view bucket = reader.string(value.size());

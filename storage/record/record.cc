@@ -78,9 +78,10 @@ Record stamped(Record current, Stamp stamp, Conflict conflict) {
   if (stamp.context) record.context.join(*stamp.context);
   for (Version& version : current.versions) {
     cover(record.context, version);  // a stripped context may not
-    const bool seen_by_writer =
-        !stamp.context || stamp.context->covers(version.dot) ||
-        (planted(Plant::kContextCoversTooMuch) && stamp.context->covers({version.dot.actor, 1}));
+    if (planted(Plant::kContextCoversTooMuch) && stamp.context &&
+        stamp.context->covers({version.dot.actor, 1}))
+      continue;
+    const bool seen_by_writer = !stamp.context || stamp.context->covers(version.dot);
     if (!seen_by_writer) record.versions.push_back(std::move(version));
   }
   if (planted(Plant::kForgetTombstoneContext) && stamp.version.kind == VersionKind::kTombstone)

@@ -46,8 +46,9 @@ Record merged(const Side& a, const Side& b) {
       if (!b.context.covers(left->dot)) record.versions.push_back(*left);
       ++left;
     } else if (only_right) {
-      const bool dropped = planted(Plant::kMergeDropsSibling) && !record.versions.empty();
-      if (!a.context.covers(right->dot) && !dropped) record.versions.push_back(*right);
+      bool is_replaced = a.context.covers(right->dot);
+      if (planted(Plant::kMergeDropsSibling) && !record.versions.empty()) is_replaced = true;
+      if (!is_replaced) record.versions.push_back(*right);
       ++right;
     } else {
       record.versions.push_back(one_of(*left++, *right++));

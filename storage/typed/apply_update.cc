@@ -75,7 +75,8 @@ class Updater {
   bool exists() const { return state_ && state_->exists(); }
   bool is_other_than(ValueType type) const { return exists() && state_->type != type; }
   bool drops_siblings() const {
-    return moment_.conflict == Conflict::kLastWriterWins && !planted(Plant::kTypedInLww);
+    if (planted(Plant::kTypedInLww)) return false;
+    return moment_.conflict == Conflict::kLastWriterWins;
   }
 
   bool may_use_marks() const { return moment_.mark && moment_.mark.number >= state_->first_usable_mark; }
@@ -340,7 +341,8 @@ class ProgramDraft final : public ProgramKey {
 OperationResult run_program(std::string_view program, Updater& updater, const UpdateMoment& moment) {
   ProgramDraft draft(updater, moment);
   ProgramEnd end = moment.programs->run(program, draft);
-  if (!end.has_failed || planted(Plant::kKeepFailedProgram)) draft.keep_changes();
+  if (planted(Plant::kKeepFailedProgram) && end.has_failed) draft.keep_changes();
+  if (!end.has_failed) draft.keep_changes();
   return {.value = Value{.bytes = std::move(end.reply)}};
 }
 

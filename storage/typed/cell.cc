@@ -59,8 +59,8 @@ void drop_folded_shares(Cell& cell, const RetiredBoots* retired) {
   if (!folded) return;
   std::erase_if(cell.shares, [&](const Share& share) {
     if (is_mark(share.first.actor)) return Mark::of(share.first) != folded;
-    return retired != nullptr && retired->covers(folded, share.first.actor) &&
-           !planted(Plant::kKeepFoldedShares);
+    if (planted(Plant::kKeepFoldedShares)) return false;
+    return retired != nullptr && retired->covers(folded, share.first.actor);
   });
 }
 
@@ -133,9 +133,9 @@ OperationResult increment_cell(Cell& cell, int64_t amount, const Dot& dot, Hybri
   const std::optional<int64_t> base = base_number(cell);
   if (!base) return {OperationFault::kNotAnInteger};
   const WideSum total = wrapping_sum(total_of(cell, *base), amount);
-  const bool fits =
-      total >= std::numeric_limits<int64_t>::min() && total <= std::numeric_limits<int64_t>::max();
-  if (!fits && !planted(Plant::kWrapIncrement)) return {OperationFault::kOverflow};
+  bool fits = total >= std::numeric_limits<int64_t>::min() && total <= std::numeric_limits<int64_t>::max();
+  if (planted(Plant::kWrapIncrement)) fits = true;
+  if (!fits) return {OperationFault::kOverflow};
   const OperationResult result{.number = static_cast<int64_t>(total)};
   // The same update has set the base, and a share of the same time would be dropped.
   if (cell.base_time >= time) {

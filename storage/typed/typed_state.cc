@@ -48,7 +48,8 @@ void join_state(TypedState& state, TypedState other) {
 }
 
 bool is_joined(const Version& version, uint64_t now_ms) {
-  return is_live(version, planted(Plant::kJoinExpired) ? 0 : now_ms);
+  if (planted(Plant::kJoinExpired)) return is_live(version, 0);
+  return is_live(version, now_ms);
 }
 
 }  // namespace

@@ -11,7 +11,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <filesystem>
 #include <functional>
 #include <sstream>
 #include <thread>
@@ -21,6 +20,7 @@
 #include "tools/common/processes.h"
 #include "tools/common/units.h"
 #include "util/file_io.h"
+#include "util/local_path.h"
 
 namespace ringkv::tools {
 namespace {
@@ -29,12 +29,6 @@ constexpr size_t kResticMessageBytesMax = 1000;
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> parts) {
   return std::any_of(parts.begin(), parts.end(), [text](auto part) { return text.find(part) != text.npos; });
-}
-
-// restic may run in another folder than kvctl.
-std::string from_any_folder(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::absolute(path, ignored);
 }
 
 Variables restic_variables(const std::string& repository) {
@@ -46,9 +40,10 @@ Variables restic_variables(const std::string& repository) {
   }
   for (const char* name : {"PWD", "RINGKV_TOKEN", "RESTIC_REPOSITORY_FILE", "RESTIC_HOST"})
     variables.erase(name);
+  // restic may run in another folder than kvctl.
   for (const char* name : {"RESTIC_PASSWORD_FILE", "RESTIC_CACHE_DIR", "RESTIC_CACERT", "SSL_CERT_FILE",
                            "TMPDIR", "AWS_SHARED_CREDENTIALS_FILE", "GOOGLE_APPLICATION_CREDENTIALS"}) {
-    if (variables.contains(name)) variables[name] = from_any_folder(variables[name]);
+    if (variables.contains(name)) variables[name] = absolute_path(variables[name]);
   }
   return variables;
 }
@@ -174,7 +169,7 @@ Result<ResticOutput> run_restic(const Restic& restic, std::vector<std::string> w
       !variables.contains("RESTIC_PASSWORD_COMMAND"))
     return invalid_argument("the repository needs a password; set RESTIC_PASSWORD_FILE or RESTIC_PASSWORD");
   const std::string command = words.front();
-  words.insert(words.begin(), {from_any_folder(*program), "--quiet"});
+  words.insert(words.begin(), {absolute_path(*program), "--quiet"});
   const CapturedStream output;
   const CapturedStream errors;
   const pid_t child = start_restic(std::move(words), variables, folder, output, errors);
