@@ -52,9 +52,10 @@ std::vector<PastBoot> boots_kept_by(const PeerHello& hello, const std::vector<Bo
 }  // namespace
 
 Status AbandonedWrites::check(const PeerHello& hello, const RingDescription& ring) const {
+  if (planted(Plant::kWelcomeNewerCopy)) return {};
   const auto kept = kept_.find(hello.disk);
   // With one copy of each key, no other owner can lose a value, and this directory may be all that is left.
-  if (kept == kept_.end() || total_replicas(ring) == 1 || planted(Plant::kWelcomeNewerCopy)) return {};
+  if (kept == kept_.end() || total_replicas(ring) == 1) return {};
   for (const PastBoot& past : hello.past_boots) {
     const PastBoot* limit = find_boot(kept->second, past.boot);
     if (limit == nullptr || past.counter <= limit->counter) continue;

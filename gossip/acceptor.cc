@@ -90,7 +90,9 @@ Result<VoteRecord> decode_vote_record(std::string_view bytes) {
 
 // Whether this node votes there. The first vote about a later epoch forgets those about the one before.
 bool Acceptor::begin(const Instance& instance, const Electorate& ring) {
-  if (!ring.has_seat(self_.node, self_.disk) && !planted(Plant::kVoteAfterWipe)) return false;
+  bool has_seat = ring.has_seat(self_.node, self_.disk);
+  if (planted(Plant::kVoteAfterWipe)) has_seat = true;
+  if (!has_seat) return false;
   if (instance.epoch != ring.epoch + 1 || instance.follows != ring.digest) return false;
   const auto wanted = std::tie(ring.lineage, instance.epoch);
   const auto held = std::tie(votes_.lineage, votes_.epoch);

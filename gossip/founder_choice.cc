@@ -37,7 +37,8 @@ FounderChoice choose_founder(NodeId self, uint32_t expected, const std::vector<S
       others.emplace(seed.welcome->node, &seed);
     }
   }
-  if (!silent.empty() && !planted(Plant::kFoundDespiteSilence))
+  if (planted(Plant::kFoundDespiteSilence)) silent.clear();
+  if (!silent.empty())
     return {.reason = cat("every address in --join must answer first (", escaped(silent), ")")};
   if (others.size() + 1 < expected) {
     return {.reason = cat("--bootstrap-expect is ", expected,

@@ -70,8 +70,8 @@ bool OlderCopy::on_remembered(const std::vector<Boot>& lives, const std::vector<
       lost_.push_back(life);
   }
   for (const Boot boot : cut_short) {
-    if (std::find(lost_.begin(), lost_.end(), boot) == lost_.end() && !planted(Plant::kTrustLiveSnapshot))
-      lost_.push_back(boot);
+    if (planted(Plant::kTrustLiveSnapshot)) break;
+    if (std::find(lost_.begin(), lost_.end(), boot) == lost_.end()) lost_.push_back(boot);
   }
   if (lost_.size() == before) return false;
   if (lost_.size() > kLostLivesMax)
@@ -123,7 +123,8 @@ bool OlderCopy::may_answer(NodeId proposer, const Electorate& ring) const {
 }
 
 bool OlderCopy::is_forgetful(const Electorate& ring) const {
-  if (lost_.empty() || planted(Plant::kVoteAfterRestore)) return false;
+  if (planted(Plant::kVoteAfterRestore)) return false;
+  if (lost_.empty()) return false;
   return !is_known_ || RingOrder(ring.lineage, ring.epoch) <
                            RingOrder(latest_heard_.first, latest_heard_.second + kEpochsToPass);
 }

@@ -56,7 +56,8 @@ void Proposer::send_to_missing(Time now, GossipOutbox& outbox) {
 }
 
 bool Proposer::admit(NodeId from, const Voter& voter) {
-  const bool has_seat = electorate_.has_seat(voter.node, voter.disk) || planted(Plant::kVoteAfterWipe);
+  bool has_seat = electorate_.has_seat(voter.node, voter.disk);
+  if (planted(Plant::kVoteAfterWipe)) has_seat = true;
   if (voter.node != from || !has_seat || !voter.boot || voter.boot != boot_of_(voter.node)) return false;
   answered_.insert(from);
   if (voter.forgetful) forgetful_.insert(from);

@@ -10,7 +10,8 @@ namespace ringkv {
 void RoundTrips::add(NodeId node, Duration took) {
   Probes& probes = probes_[node];
   probes.took[probes.count++ % kProbes] = took;
-  if (probes.count < kProbesMin || planted(Plant::kMeasureNoRoundTrips)) return;
+  if (planted(Plant::kMeasureNoRoundTrips)) return;
+  if (probes.count < kProbesMin) return;
   const Duration round_trip = rounded_round_trip(measured(node).value_or(took));
   if (round_trip == Duration::zero()) {
     far_.erase(node);

@@ -21,8 +21,8 @@ namespace ringkv {
 namespace {
 
 Boot draw_boot(Random& random, const Identity& identity) {
-  return Boot{planted(Plant::kReuseActor) ? identity.node.value
-                                          : std::min(random.next(), kAnyBoot.value - 1)};
+  if (planted(Plant::kReuseActor)) return Boot{identity.node.value};
+  return Boot{std::min(random.next(), kAnyBoot.value - 1)};
 }
 
 bool is_served_in_handover(const ClientRequest& request) {
@@ -668,8 +668,8 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
   if (life_ != nullptr) life_->end_cuts(why_not_serving());
   if (life_ != nullptr) life_->end_all_waits(why_not_serving());
   if (requests_ != nullptr) requests_->refuse_waiting(why_not_serving());
-  if (serving() && (ring()->members.size() > 1 || ports_.has_local_clients()) &&
-      !planted(Plant::kStopWithoutHandover))
+  if (planted(Plant::kStopWithoutHandover)) return;
+  if (serving() && (ring()->members.size() > 1 || ports_.has_local_clients()))
     stopping_->begin_handover(*member_, why_not_serving());
 }
 

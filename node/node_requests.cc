@@ -98,7 +98,8 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
       members_expected_(members_expected) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
-  const bool has_waited = request.arrived_at && !planted(Plant::kIgnoreSocketWait);
+  bool has_waited = request.arrived_at.has_value();
+  if (planted(Plant::kIgnoreSocketWait)) has_waited = false;
   const Time deadline = (has_waited ? *request.arrived_at : environment_.clock.now()) + request.timeout;
   // Nearly every put and get has nothing to wait for. It skips the steps below, each of which would move it.
   const RingDescription& ring = life_.ring().description();
@@ -115,7 +116,9 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
   auto* scan = std::get_if<ClientScan>(&request.body);
-  if (scan != nullptr && scan->selection() != nullptr && !planted(Plant::kFingerprintsWithoutFeature)) {
+  bool needs_fingerprints = scan != nullptr && scan->selection() != nullptr;
+  if (planted(Plant::kFingerprintsWithoutFeature)) needs_fingerprints = false;
+  if (needs_fingerprints) {
     if (Status status = check_all_have_fingerprints(ring, member_.greetings()); !status.ok())
       return replies_.answer(requester, std::move(status));
   }
@@ -136,9 +139,10 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
 template <class Request>
 void NodeRequests::serve(const Requester& requester, Request request, Time deadline) {
   if constexpr (kNamesBucket<Request>) {
-    if (!missing_from(life_.ring().description(), request).empty() &&
-        life_.ring().description().members.size() > 1 && !planted(Plant::kDenyBucketUnasked))
-      return look_for_bucket(requester, std::move(request), deadline);
+    const RingDescription& ring = life_.ring().description();
+    bool may_exist_elsewhere = !missing_from(ring, request).empty() && ring.members.size() > 1;
+    if (planted(Plant::kDenyBucketUnasked)) may_exist_elsewhere = false;
+    if (may_exist_elsewhere) return look_for_bucket(requester, std::move(request), deadline);
   }
   serve_by_present_ring(requester, std::move(request), deadline);
 }
@@ -207,8 +211,9 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
-  if (!has_feature_for(put, life_.ring().description()) && !planted(Plant::kUpdateWithoutFeature))
-    return take_first_update(requester, std::move(put), deadline);
+  bool has_feature = has_feature_for(put, life_.ring().description());
+  if (planted(Plant::kUpdateWithoutFeature)) has_feature = true;
+  if (!has_feature) return take_first_update(requester, std::move(put), deadline);
   if (life_.ring().description().open)
     return life_.on_request(life_.arrival(requester, deadline), std::move(put));
   if (Status status = first_puts_.add({requester, std::move(put), deadline}); !status.ok())

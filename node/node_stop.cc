@@ -27,7 +27,8 @@ void NodeStop::begin_handover(ClusterMember& member, const std::string& why) {
 bool NodeStop::awaits_handover(const NodeState& node, Time now) const {
   if (!handover_began_at_ || !node.is_serving || now >= until_) return false;
   // The processes that share the store hang up once they have all their answers.
-  const bool awaits_clients = ports_.has_local_clients() && !planted(Plant::kStopBeforeClientsHangUp);
+  bool awaits_clients = ports_.has_local_clients();
+  if (planted(Plant::kStopBeforeClientsHangUp)) awaits_clients = false;
   const bool is_done = node.member->has_handed_over() && !awaits_clients;
   return now - *handover_began_at_ < (is_done ? kHandoverMin : kHandoverMax);
 }

@@ -127,7 +127,8 @@ Duration AdmissionGate::round_trip_for(const std::string& bucket, const AskedSco
 }
 
 size_t AdmissionGate::unused_places(Time now) {
-  if (queue_delay_ == Duration() || planted(Plant::kAdmitEverything)) return kPlacesWithoutWindow;
+  if (planted(Plant::kAdmitEverything)) return kPlacesWithoutWindow;
+  if (queue_delay_ == Duration()) return kPlacesWithoutWindow;
   const size_t places = window_.places(now) + std::max(stuck_, forwarded_to_stalled_);
   return places - std::min(places, running_ + lent_);
 }
@@ -284,20 +285,22 @@ void AdmissionGate::on_synced_commit(Duration took) {
 void AdmissionGate::on_tick(Time now) {
   const Coordinator* coordinator = parts_.coordinator();
   forwarded_to_stalled_ = 0;
-  if (coordinator != nullptr && !planted(Plant::kAdmitCountsFrozen)) {
+  if (coordinator != nullptr) {
     const Forwards::Backlog stalled = coordinator->stalled_forwards(now, kDelaysToFinish * queue_delay_);
     if (stalled.writes > 0)
       forwarded_to_stalled_ = stalled.writes * places_for(stalled.bytes / stalled.writes);
   }
+  if (planted(Plant::kAdmitCountsFrozen)) forwarded_to_stalled_ = 0;
   if (now >= next_look_at_) {
     next_look_at_ = now + kGateLookPause;
-    if (coordinator != nullptr && !planted(Plant::kAdmitIgnoresDistance)) measure_distances(*coordinator);
+    if (coordinator != nullptr) measure_distances(*coordinator);
     if (queue_.size() > 0) find_stuck(now);
   }
   advance();
 }
 
 void AdmissionGate::measure_distances(const Coordinator& coordinator) {
+  if (planted(Plant::kAdmitIgnoresDistance)) return;
   const RingView& view = coordinator.view();
   round_trip_ = site_round_trip_ = {};
   for (const Member& member : view.ring().description().members) {

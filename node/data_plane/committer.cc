@@ -18,8 +18,9 @@ constexpr Duration kBufferedSyncDelay = std::chrono::milliseconds(750);
 void Committer::after_commit(std::function<void()> then) { waiting_.emplace_back(std::move(then)); }
 
 void Committer::on_tick(Time now) {
-  if ((now >= sync_due_at_ && !planted(Plant::kNeverSyncBuffered)) || stalls_.wants_probe())
-    store_.require_sync();
+  bool is_sync_due = now >= sync_due_at_;
+  if (planted(Plant::kNeverSyncBuffered)) is_sync_due = false;
+  if (is_sync_due || stalls_.wants_probe()) store_.require_sync();
 }
 
 void Committer::on_turn_end() {
@@ -59,9 +60,9 @@ void Committer::write_on_commit_thread(const std::shared_ptr<Write>& write) {
       [write](Engine& engine) {
         const Commit& commit = write->commit;
         const Status completed = commit.complete ? commit.complete(engine, *commit.batch) : Status();
-        write->status = completed.ok()
-                            ? engine.write(*commit.batch, commit.sync && !planted(Plant::kSkipFsync))
-                            : completed;
+        bool syncs = commit.sync;
+        if (planted(Plant::kSkipFsync)) syncs = false;
+        write->status = completed.ok() ? engine.write(*commit.batch, syncs) : completed;
       },
       [this, write] { on_written(write->commit, write->status.value_or(Status())); });
 }
@@ -77,14 +78,16 @@ void Committer::note_progress(const Commit& commit) {
   };
   if (!commit.keys.empty() || std::any_of(committing_.begin(), committing_.end(), is_vote))
     last_write_batch_ = commit.number;
-  if (commit.sync || planted(Plant::kAnnounceUnsynced)) synced_write_batch_ = last_write_batch_;
+  if (planted(Plant::kAnnounceUnsynced)) synced_write_batch_ = last_write_batch_;
+  if (commit.sync) synced_write_batch_ = last_write_batch_;
 }
 
 void Committer::on_written(const Commit& commit, Status status) {
   stalls_.on_write_ended(commit.sync);
   is_writing_ = false;
   if (is_abandoned_) return;
-  if (!status.ok() && !planted(Plant::kIgnoreFailedSync)) {
+  if (planted(Plant::kIgnoreFailedSync)) status = Status();
+  if (!status.ok()) {
     is_abandoned_ = true;
     return observer_.on_commit_failed(std::move(status));
   }

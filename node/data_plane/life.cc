@@ -190,8 +190,9 @@ void Life::perform_any(Outbox<AnyMessage>& outbox) {
     store_.stage(record);
     store_.require_sync();
   }
-  const auto waits = [](const auto& envelope) {
-    return envelope.after_records && !planted(Plant::kAcknowledgeBeforeCommit);
+  const auto waits = [](const auto& envelope) -> bool {
+    if (planted(Plant::kAcknowledgeBeforeCommit)) return false;
+    return envelope.after_records;
   };
   // If no message is ahead of them, they are dispatched where they are, because moving one is costly.
   const bool is_first = !running_ && ready_.empty();
@@ -295,8 +296,9 @@ void Life::on_message(NodeId, ReplicaGetReply&& reply, MessageOutbox& outbox) {
 }
 
 void Life::on_message(NodeId from, ReplicaScan&& scan, MessageOutbox& outbox) {
-  if (scan.cut != 0 && pins_.serve(from, scan, moment(), outbox)) return;
-  if (scan.cut == 0 || planted(Plant::kNoEcho)) return replica_.on(from, std::move(scan), moment(), outbox);
+  if (scan.cut == 0) return replica_.on(from, std::move(scan), moment(), outbox);
+  if (pins_.serve(from, scan, moment(), outbox)) return;
+  if (planted(Plant::kNoEcho)) return replica_.on(from, std::move(scan), moment(), outbox);
   outbox.send(from, ReplicaScanReply{scan.request, self_, unavailable("has lost the moment")});
 }
 
@@ -306,8 +308,9 @@ void Life::on_message(NodeId from, ForwardedRequest request, MessageOutbox& outb
     request.body.timeout = std::max(Duration(), request.deadline - environment_.clock.now());
     return callbacks_.serve(requester, std::move(request.body));
   }
-  if (request.body.arrived_at && !planted(Plant::kIgnoreSocketWait))
-    request.deadline = *request.body.arrived_at + request.body.timeout;
+  bool has_waited = request.body.arrived_at.has_value();
+  if (planted(Plant::kIgnoreSocketWait)) has_waited = false;
+  if (has_waited) request.deadline = *request.body.arrived_at + request.body.timeout;
   const Arrival arrived = arrival(requester, request.deadline);
   coordinator_.on(arrived, std::move(request), outbox);
 }
@@ -607,7 +610,8 @@ PeerState Life::summary() const {
 
 Fitness Life::disk_fitness() const {
   const Fitness fitness = disk_stalls_.fitness();
-  const bool is_full = !coordinator_.puts_refused().empty() && !planted(Plant::kRefuseWhenFull);
+  if (planted(Plant::kRefuseWhenFull)) return fitness;
+  const bool is_full = !coordinator_.puts_refused().empty();
   return fitness == Fitness::kFit && is_full ? Fitness::kDiskFull : fitness;
 }
 

@@ -80,8 +80,9 @@ std::optional<Record> LocalReader::committed_record(const Place& place) const {
   std::string bytes;
   const Result<Lookup> found = snapshot_->engine->get_cached(Family::kData, place.storage_key, bytes);
   if (!found.ok() || *found == Lookup::kWouldBlock) return std::nullopt;
-  if (snapshot_->marks->changed_after(place.identity, committed) && !planted(Plant::kReadLocalUncommitted))
-    return std::nullopt;
+  bool may_be_uncommitted = snapshot_->marks->changed_after(place.identity, committed);
+  if (planted(Plant::kReadLocalUncommitted)) may_be_uncommitted = false;
+  if (may_be_uncommitted) return std::nullopt;
   if (*found == Lookup::kAbsent) return Record();
   Result<Record> record = decode_record(bytes);
   if (!record.ok()) return std::nullopt;

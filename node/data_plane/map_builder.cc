@@ -29,7 +29,9 @@ std::vector<TaskProgress> MapBuilder::describe() const {
 void MapBuilder::step(Moment /*moment*/, MessageOutbox& outbox) {
   if (build_ == nullptr) {
     // The engine may show a batch before the map has heard of its commit.
-    if (store_.under_way() != 0 && !planted(Plant::kBuildMidBatch)) return;
+    bool is_mid_batch = store_.under_way() != 0;
+    if (planted(Plant::kBuildMidBatch)) is_mid_batch = false;
+    if (is_mid_batch) return;
     const std::vector<Partition> partitions = store_.bucket_map().begin_build(kKeysOfMapPin);
     build_ = std::make_unique<MapBuild>(engine_.pin(), partitions, store_.leaves().partitions());
   }

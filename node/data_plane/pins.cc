@@ -46,8 +46,9 @@ void Pins::hold(NodeId from, const PinRequest& request, Time now, MessageOutbox&
   hold_lapses_at_ = now + std::min(request.timeout, kHoldTimeoutMax);
   next_hold_at_ = now + kTimeBetweenHolds;
   ++holds_;
-  parts_.committer.set_paused(!planted(Plant::kNoHold));
-  if (parts_.store.under_way() == 0 || planted(Plant::kPinMidBatch)) pin_engine(outbox);
+  if (!planted(Plant::kNoHold)) parts_.committer.set_paused(true);
+  if (planted(Plant::kPinMidBatch)) return pin_engine(outbox);
+  if (parts_.store.under_way() == 0) pin_engine(outbox);
 }
 
 // The counts leave out a hint whose erasure is only staged. Its target has committed it before the moment.
@@ -68,8 +69,10 @@ void Pins::end_hold() {
 void Pins::release(NodeId from, const PinRequest& request, MessageOutbox& outbox) {
   Pin* pin = find(from, request.cut);
   if (pin != nullptr && pin->state != State::kHeld) return;
-  const bool takes_any = request.pin == 0 ? planted(Plant::kCountLatePin) : planted(Plant::kPinTwice);
-  if (pin == nullptr || !pin->engine || (pin->reply.pin != request.pin && !takes_any)) {
+  bool names_pin = pin != nullptr && pin->reply.pin == request.pin;
+  if (planted(Plant::kCountLatePin) && request.pin == 0) names_pin = true;
+  if (planted(Plant::kPinTwice) && request.pin != 0) names_pin = true;
+  if (pin == nullptr || !pin->engine || !names_pin) {
     if (pin != nullptr) drop(*pin);
     return outbox.send(from,
                        PinReply{request.cut, PinStep::kRelease, 0, unavailable("has missed the moment")});
@@ -100,8 +103,8 @@ void Pins::on_opened(Pin& pin, Status status) {
   if (reply.status.ok()) {
     pin.opened->store.bucket_map().adopt(*std::exchange(pin.rows, std::nullopt));
     reply.ring_digest = pin.opened->ring.digest();
-    reply.digests =
-        pin.opened->digests((planted(Plant::kLiveDigests) ? parts_.store : pin.opened->store).leaves());
+    reply.digests = pin.opened->digests(pin.opened->store.leaves());
+    if (planted(Plant::kLiveDigests)) reply.digests = pin.opened->digests(parts_.store.leaves());
   }
   MessageOutbox outbox;
   outbox.send(pin.keeper, std::move(reply));
@@ -150,13 +153,21 @@ void Pins::pass_on(Pin& pin, MessageOutbox& of_replica, MessageOutbox& outbox) {
 }
 
 void Pins::on_tick(Time now) {
-  if (is_holding() && now >= hold_lapses_at_ && !planted(Plant::kEndlessHold))
-    planted(Plant::kCountLapsedHold) ? end_hold() : drop(*held_);
-  for (Pin& pin : pins_) {
-    if (now >= std::min(pin.renewed_at + kPinLease, pin.held_at + kPinAgeMax) && !planted(Plant::kNoLease))
-      drop(pin);
-  }
+  if (!planted(Plant::kEndlessHold)) drop_lapsed_hold(now);
+  if (!planted(Plant::kNoLease)) drop_expired_pins(now);
   free_dropped();
+}
+
+void Pins::drop_lapsed_hold(Time now) {
+  if (!is_holding() || now < hold_lapses_at_) return;
+  if (planted(Plant::kCountLapsedHold)) return end_hold();
+  drop(*held_);
+}
+
+void Pins::drop_expired_pins(Time now) {
+  for (Pin& pin : pins_) {
+    if (now >= std::min(pin.renewed_at + kPinLease, pin.held_at + kPinAgeMax)) drop(pin);
+  }
 }
 
 void Pins::drop(Pin& pin) {

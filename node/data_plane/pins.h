@@ -80,6 +80,8 @@ class Pins {
   void on_opened(Pin& pin, Status status);
   void on_slice(Pin& pin, SliceRead read);
   void pass_on(Pin& pin, MessageOutbox& of_replica, MessageOutbox& outbox);
+  void drop_lapsed_hold(Time now);
+  void drop_expired_pins(Time now);
   void drop(Pin& pin);
   void free_dropped();
 

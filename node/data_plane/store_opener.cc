@@ -147,7 +147,8 @@ Status lose(OpenedEngine& opened, uint32_t partitions, Wholeness& wholeness) {
   if (!lost.ok()) return lost.status();
   opened.lost = *std::move(lost);
   const std::vector<Partition> with_losses = partitions_with_losses(opened.lost, partitions);
-  if (with_losses.empty() || planted(Plant::kServeAfterDamage)) return {};
+  if (planted(Plant::kServeAfterDamage)) return {};
+  if (with_losses.empty()) return {};
   for (const Partition partition : with_losses) wholeness.lose(partition);
   const std::unique_ptr<Batch> batch = engine.new_batch();
   batch->put(Family::kMeta, kIncompleteKey, wholeness.encode());
@@ -186,8 +187,9 @@ Status settle(Engine& engine, const LostRanges& lost) {
   const auto is_of_hints = [](const OpenedEngine::LostRange& range) {
     return range.family == Family::kHints;
   };
-  if (!std::all_of(lost.begin(), lost.end(), is_of_hints) && !planted(Plant::kIndexIgnoresDamage))
-    batch->erase(Family::kMeta, kIndexStateKey);
+  bool affects_indexes = !std::all_of(lost.begin(), lost.end(), is_of_hints);
+  if (planted(Plant::kIndexIgnoresDamage)) affects_indexes = false;
+  if (affects_indexes) batch->erase(Family::kMeta, kIndexStateKey);
   return engine.write(*batch, true);
 }
 

@@ -56,8 +56,10 @@ Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
     gatekeeper_.report_refusal(caller, subject.action, subject.target, status);
     return status;
   }
-  if (auto* put = std::get_if<ClientPut>(&request.body))
-    put->token = planted(Plant::kShareOperationIds) ? 0 : caller.principal.token;
+  if (auto* put = std::get_if<ClientPut>(&request.body)) {
+    put->token = caller.principal.token;
+    if (planted(Plant::kShareOperationIds)) put->token = 0;
+  }
   if (auto* hot = get_body_if<ClientHotKeys>(&request.body))
     narrow_to_readable_buckets(caller.principal, *hot);
   if (auto* slow = get_body_if<ClientSlowRequests>(&request.body)) narrow_to_visible(caller.principal, *slow);

@@ -45,9 +45,9 @@ Voter voter_of(const PeerHello& self) { return {self.node, self.disk, self.boot}
 
 // Returns the message that announces this chosen ring, if the node is not a member of it.
 std::optional<RingChosen> as_removal_of(NodeId node, const std::string& chosen) {
+  if (planted(Plant::kHideOwnRemoval)) return std::nullopt;
   const Result<RingDescription> ring = decode_ring_description(chosen);
-  if (!ring.ok() || ring->find_member(node) != nullptr || planted(Plant::kHideOwnRemoval))
-    return std::nullopt;
+  if (!ring.ok() || ring->find_member(node) != nullptr) return std::nullopt;
   return RingChosen{ring->lineage, ring->epoch, chosen};
 }
 
@@ -205,7 +205,8 @@ RingChosen ClusterMember::chosen_ring() const {
 
 ClusterTime ClusterMember::cluster_time() const {
   const auto [now, wall] = moment();
-  return planted(Plant::kOwnClockDecides) ? ClusterTime{wall, true} : clock_.time(wall, now);
+  if (planted(Plant::kOwnClockDecides)) return ClusterTime{wall, true};
+  return clock_.time(wall, now);
 }
 
 std::optional<int64_t> ClusterMember::skew_micros(NodeId node) const {
@@ -246,9 +247,10 @@ void ClusterMember::announce_fitness() {
 
 void ClusterMember::start(std::function<void(Status)> greeted) {
   greetings_.start(others_, [this, greeted = std::move(greeted)](Status status) {
+    if (!status.ok()) return greeted(std::move(status));
     // Until the members hear of it, they send the updates of this node's keys to the next owner.
-    if (status.ok() && !planted(Plant::kAnnounceStartLate)) announce_fitness();
-    if (status.ok() && !may_have_peers() && data_plane_.retire_boots_alone())
+    if (!planted(Plant::kAnnounceStartLate)) announce_fitness();
+    if (!may_have_peers() && data_plane_.retire_boots_alone())
       add_retirement_feature(environment_.clock.now());
     greeted(std::move(status));
   });
@@ -542,8 +544,8 @@ void ClusterMember::note_backup(BackupTimes noted) {
 // and would hide all later backups. It is not taken from other members, and any other time replaces it.
 void ClusterMember::keep_backup_times(const BackupTimes& heard, const ClusterTime& time) {
   const auto is_future = [&time](uint64_t time_ms) {
-    return time_ms > time.now_ms() + ClusterClock::kSkewBoundMicros / 1000 &&
-           !planted(Plant::kKeepFutureBackup);
+    if (planted(Plant::kKeepFutureBackup)) return false;
+    return time_ms > time.now_ms() + ClusterClock::kSkewBoundMicros / 1000;
   };
   for (const BackupTimeKind& kind : kBackupTimeKinds) {
     const uint64_t heard_ms = heard.*kind.time;
@@ -669,8 +671,8 @@ void ClusterMember::change_ring(RingEdit edit, Time deadline, RingChanger::Done 
 
 void ClusterMember::change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done) {
   change_ring(std::move(edit), deadline, [this, deadline, done = std::move(done)](Status status) {
-    if (!status.ok() || others_.empty() || planted(Plant::kAnswerBeforeSpread))
-      return done(std::move(status));
+    if (planted(Plant::kAnswerBeforeSpread)) return done(std::move(status));
+    if (!status.ok() || others_.empty()) return done(std::move(status));
     spread_.add(register_.electorate(), environment_.clock.now(), deadline, done);
     // Not with_outbox(), because the changer is still in its own call.
     GossipOutbox outbox;

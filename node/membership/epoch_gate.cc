@@ -92,8 +92,9 @@ void EpochGate::look_at(NodeId from, RingOrder theirs, const Ring& ring, Time no
 
 void EpochGate::on_message(NodeId from, RingOrder theirs, const Ring& ring, PeerMessage&& message, Time now) {
   if (is_request(message)) {
-    if (theirs < order_of(ring) && !planted(Plant::kStaleEpoch))
-      return refuse_stale(from, ring, message, now);
+    bool is_stale = theirs < order_of(ring);
+    if (planted(Plant::kStaleEpoch)) is_stale = false;
+    if (is_stale) return refuse_stale(from, ring, message, now);
     if (theirs > order_of(ring)) {
       hold(from, theirs, ring, std::move(message), now);
       return;

@@ -10,7 +10,8 @@ namespace ringkv {
 Fitness FitnessAnnouncer::present() const {
   if (is_stopping_) return Fitness::kStopping;
   if (greetings_.is_starting()) return Fitness::kStarting;
-  return planted(Plant::kIgnoreStalledDisk) ? Fitness::kFit : data_plane_.disk_fitness();
+  if (planted(Plant::kIgnoreStalledDisk)) return Fitness::kFit;
+  return data_plane_.disk_fitness();
 }
 
 // Gossip would take seconds, so a change is sent straight to the members that it concerns.

@@ -37,11 +37,13 @@ std::string claim_text(const PeerHello& claim) {
 }
 
 bool claims_this_address(const PeerHello& hello, ClusterId own) {
-  return hello.cluster && hello.cluster != own && hello.to && !planted(Plant::kFoundOverMember);
+  if (planted(Plant::kFoundOverMember)) return false;
+  return hello.cluster && hello.cluster != own && hello.to;
 }
 
 bool greets_as_member(const PeerHello& hello, const std::string& name) {
-  return claims_this_address(hello, ClusterId()) && hello.to_name == name && !planted(Plant::kForgetGreeting);
+  if (planted(Plant::kForgetGreeting)) return false;
+  return claims_this_address(hello, ClusterId()) && hello.to_name == name;
 }
 
 Status second_cluster_error(const PeerHello& claim, const std::string& own_name, bool has_founded) {

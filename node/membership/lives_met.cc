@@ -46,17 +46,19 @@ BootClosing::Boots LivesMet::agreed(const RingDescription& ring, const StateGoss
   boots.epoch = ring.epoch;
   boots.all_met = boots.all_without_hints = boots.all_closed_head = boots.digest != 0;
   bool all_same_head = boots.digest != 0;
-  bool may_skip = planted(Plant::kSkipMember);
+  bool may_skip = true;
   for (const NodeId node : members_of(ring)) {
     const Boot boot = latest_of(node);
     if (boot) boots.latest.push_back({node, boot});
     const PeerState* state = node == own.node ? &own : states.find(node);
     const bool speaks = state != nullptr && state->boot == boot;
     // What lies at a former owner may have to come here yet.
-    const bool met = speaks && state->boots_met == boots.digest &&
-                     (state->former_partitions == 0 || planted(Plant::kIgnoreFormer));
+    bool has_former_partitions = speaks && state->former_partitions != 0;
+    if (planted(Plant::kIgnoreFormer)) has_former_partitions = false;
+    const bool met = speaks && state->boots_met == boots.digest && !has_former_partitions;
     const bool without_hints = met && state->boots_without_hints == boots.digest;
-    if (!without_hints && node != own.node && std::exchange(may_skip, false)) continue;
+    if (planted(Plant::kSkipMember) && !without_hints && node != own.node && std::exchange(may_skip, false))
+      continue;
     all_same_head = all_same_head && met && state->retired_head == own.retired_head;
     boots.all_closed_head = boots.all_closed_head && all_same_head && state->closed_retired_head;
     boots.all_met = boots.all_met && met;

@@ -20,8 +20,8 @@ bool VoteGate::holds_back(const RingDescription& held, const RingDescription& ne
   if (const std::optional<Wait> ended = std::exchange(wait_, std::nullopt);
       ended && ended->ring.description == encoded)
     return false;
-  if (next.lineage != held.lineage || next.epoch != held.epoch + 1 || planted(Plant::kVoteBeforeSpread))
-    return false;
+  if (planted(Plant::kVoteBeforeSpread)) return false;
+  if (next.lineage != held.lineage || next.epoch != held.epoch + 1) return false;
   Wait wait{.ring = {next.lineage, next.epoch, std::string(encoded)}};
   for (const Member& member : held.members) {
     if (member.voter) wait.unheard.insert(member.node);

@@ -64,7 +64,8 @@ std::string why_cut_off(const RingView& view) {
   std::vector<bool> answers;
   for (const Member& member : ring.description().members) answers.push_back(view.answers(member.node));
   const auto reached = static_cast<size_t>(std::count(answers.begin(), answers.end(), true));
-  if (reached == answers.size() || planted(Plant::kKeepClientsWhenCutOff)) return "";
+  if (planted(Plant::kKeepClientsWhenCutOff)) return "";
+  if (reached == answers.size()) return "";
   if (!ring.description().open && !reaches_most_voters(view))
     return cat(view.name_of(view.self()),
                " is cut off: before the cluster's first put, it needs a majority of the voters");

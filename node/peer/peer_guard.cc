@@ -38,8 +38,9 @@ bool PeerGuard::is_told_to_use_tls(const Status& answer) const {
 }
 
 Status PeerGuard::check_greeting(const PeerHello& hello, const Remote& from) const {
+  if (planted(Plant::kTrustUnprovenGreeting)) return {};
   const RingDescription* ring = secure_ring();
-  if (ring == nullptr || planted(Plant::kTrustUnprovenGreeting)) return {};
+  if (ring == nullptr) return {};
   // Such a greeting only asks who is there. Its connection ends with the answer.
   if (!hello.cluster && hello.channel == PeerChannel::kIdentify &&
       !authority_proved_by_asker(from.identity, hello.secret_proof).empty())
@@ -80,8 +81,9 @@ Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& pro
 }
 
 Status PeerGuard::check_answer(NodeId node, const VerifiedIdentity& proved) const {
+  if (planted(Plant::kBelieveUnprovenAnswer)) return {};
   const RingDescription* ring = secure_ring();
-  if (ring == nullptr || planted(Plant::kBelieveUnprovenAnswer)) return {};
+  if (ring == nullptr) return {};
   const Status proof = check_proof_of_node(*ring, node, proved);
   if (proof.ok()) return {};
   return unavailable(cat("the node that answers has not proved that it is that member: ", proof.message()));
@@ -94,13 +96,14 @@ NodeId PeerGuard::proven_node(const VerifiedIdentity& proved) const {
 }
 
 bool PeerGuard::still_proves(NodeId node, const VerifiedIdentity& proved) const {
+  if (planted(Plant::kKeepUnprovenConnection)) return true;
   const RingDescription* ring = secure_ring();
-  return ring == nullptr || planted(Plant::kKeepUnprovenConnection) ||
-         check_proof_of_node(*ring, node, proved).ok();
+  return ring == nullptr || check_proof_of_node(*ring, node, proved).ok();
 }
 
 Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
-  if (settings_.join_root.empty() || planted(Plant::kSendJoinSecretUnchecked)) return {};
+  if (planted(Plant::kSendJoinSecretUnchecked)) return {};
+  if (settings_.join_root.empty()) return {};
   // Another joiner may be among the seeds, so this is no reason to give up.
   if (proved.roots.empty() && settings_.domain.empty())
     return unavailable(
@@ -133,7 +136,9 @@ std::string PeerGuard::authority_proved_by_asker(const VerifiedIdentity& asker,
                                                  const SecretProof& proof) const {
   if (settings_.secret == nullptr || proof.empty()) return {};
   std::vector<std::string> authorities = settings_.secret->secret_authorities();
-  if (const RingDescription* ring = settings_.ring(); ring != nullptr && !planted(Plant::kAdmitByOldCa)) {
+  const RingDescription* ring = settings_.ring();
+  if (planted(Plant::kAdmitByOldCa)) ring = nullptr;
+  if (ring != nullptr) {
     if (!ring->has_cluster_secret() || ring->security.authorities.empty()) return {};
     // Without that CA's key, this node would admit a joiner that then ignores its answer.
     const std::string& issuing = ring->security.authorities.front().certificate;
@@ -144,7 +149,8 @@ std::string PeerGuard::authority_proved_by_asker(const VerifiedIdentity& asker,
 
 Status PeerGuard::check_answer_proves_secret(const VerifiedIdentity& answerer,
                                              const SecretProof& proof) const {
-  if (!asks_with_secret() || planted(Plant::kTrustUnprovenSeed)) return {};
+  if (planted(Plant::kTrustUnprovenSeed)) return {};
+  if (!asks_with_secret()) return {};
   const Keyring& keyring = *settings_.secret;
   if (!proven_authority(keyring, keyring.secret_authorities(), ProofRole::kAnswerer, answerer, proof).empty())
     return {};

@@ -140,7 +140,8 @@ void PeerLinks::send(NodeId to, const PeerMessage& message, uint64_t lineage, ui
 
 // These go straight into the connection, so that they are ahead of what waits, and are never dropped.
 void PeerLinks::send_retired_boots(Peer& peer) {
-  if (retired_ == nullptr || planted(Plant::kDataBeforeList)) return;
+  if (planted(Plant::kDataBeforeList)) return;
+  if (retired_ == nullptr) return;
   while (std::optional<RetiredBatches> batches = peer.retired.next(*retired_)) {
     std::string& output = transport_.output(peer.link(PeerChannel::kRequests).connection());
     const Status encoded = codec_.encode(PeerMessage(std::move(*batches)), {}, clock_.now(), output);

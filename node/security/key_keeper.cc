@@ -24,7 +24,8 @@ bool has_all_ca_keys(const Keyring& keyring, const RingSecurity& security) {
 }
 
 bool shares_ca_keys(const RingDescription& ring) {
-  return !ring.has_cluster_secret() || planted(Plant::kStoreCaKey);
+  if (planted(Plant::kStoreCaKey)) return true;
+  return !ring.has_cluster_secret();
 }
 
 KeyKeeper::KeyKeeper(Environment& environment, Doors& doors, Life& life, ClusterMember& member,

@@ -121,7 +121,8 @@ HttpResponse failed_write_response(const ClientPut& named, const Status& status,
 }
 
 void name_outcome(const ClientPut& named, ClientReply& reply) {
-  if (named.first_tried && !planted(Plant::kFailHttpRepetition)) keep_repetition_unknown(named, reply);
+  if (planted(Plant::kFailHttpRepetition)) return name_operation(reply, named.operation, named.first_tried);
+  if (named.first_tried) keep_repetition_unknown(named, reply);
   name_operation(reply, named.operation, named.first_tried);
 }
 
@@ -174,10 +175,9 @@ Status read_operation_id(const HttpRequest& request, ClientPut& put) {
 // The boot that an id names applies a repetition whose first try it has not seen. Therefore no other boot may
 // take that first try.
 std::optional<HttpResponse> wrong_boot_response(const HttpCall& call) {
+  if (planted(Plant::kTakeForeignFirstTry)) return std::nullopt;
   const std::optional<OperationName> chosen = chosen_operation_of(call.request);
-  if (!chosen || chosen->boot == kAnyBoot || chosen->boot == call.service->latest_boot() ||
-      planted(Plant::kTakeForeignFirstTry))
-    return std::nullopt;
+  if (!chosen || chosen->boot == kAnyBoot || chosen->boot == call.service->latest_boot()) return std::nullopt;
   return error_response(
       409, "WRONG_BOOT",
       "the operation id names another node, or an earlier start of this one: begin again with a new id that "

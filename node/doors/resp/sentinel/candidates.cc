@@ -25,7 +25,8 @@ SentinelView sentinel_view(const std::vector<const PeerState*>& others, const Cl
       continue;
     // A client on another machine would connect to itself.
     if (names_loopback(state->resp_address) && !names_loopback(own_address)) continue;
-    const bool answers = view.is_reachable(state->node) || planted(Plant::kNameUnreachableMaster);
+    bool answers = view.is_reachable(state->node);
+    if (planted(Plant::kNameUnreachableMaster)) answers = true;
     (answers ? site.candidates : site.unreachable).push_back(state->resp_address);
   }
   if (!is_cut_off && (is_ready || site.candidates.empty()) && host_port_from(own_address).ok())
