@@ -28,7 +28,6 @@
 #include "node/ignored_options.h"
 #include "node/monitoring/recent_warnings.h"
 #include "node/node.h"
-#include "node/security_options.h"
 #include "node/session.h"
 #include "ringkv/version.h"
 #include "runtime/asio_runtime.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
 #include "node/data_plane/ring_difference.h"

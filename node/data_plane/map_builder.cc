@@ -53,9 +53,11 @@ void MapBuilder::on_step(const Status& status, Time now, MessageOutbox& outbox) 
     store_.note_loss(partition);
     outbox.staged();
   }
-  if (!status.ok()) map.abandon_build(build_->present_partition());
+  if (!status.ok()) {
+    map.abandon_build(build_->present_partition());
+    rests_until_ = now + kPauseAfterFailedMapStep;
+  }
   if (!status.ok() || build_->is_done()) build_.reset();
-  if (!status.ok()) rests_until_ = now + kPauseAfterFailedMapStep;
 }
 
 void MapBuilder::add_to(Metrics& metrics) const {

@@ -18,7 +18,6 @@ namespace ringkv {
 
 class LocalCalls {
  public:
-  // Thousands of waits may share one reply, so it is not copied for them.
   using Done = std::function<void(ClientReply)>;
 
   // Whoever serves a request answers by its deadline, and can say more.

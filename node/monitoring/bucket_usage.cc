@@ -1,6 +1,5 @@
 #include "node/monitoring/bucket_usage.h"
 
-#include <algorithm>
 #include <array>
 #include <cmath>
 #include <string_view>

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "base/bytes.h"
-#include "base/limits.h"
 #include "base/ring/sites.h"
-#include "base/text.h"
 #include "node/monitoring/site_report.h"
 #include "replication/topology/plan_outline.h"
 

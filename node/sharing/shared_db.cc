@@ -1,7 +1,5 @@
 #include "node/sharing/shared_db.h"
 
-#include <unistd.h>
-
 #include <atomic>
 #include <chrono>
 #include <mutex>

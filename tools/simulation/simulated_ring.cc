@@ -37,9 +37,9 @@ constexpr size_t kRestartsOfAge = BootClosing::kEndedLivesListed + 4;
 constexpr Duration kBetweenRestarts = seconds(2);
 constexpr Duration kClosingMax = seconds(60);
 constexpr uint32_t kPartitions[] = {8, 16, 64};
-// Several groups of digests, and several offers of former ranges; slow.
 // Under the smaller limits, rows give up their positions and get them back.
 constexpr MapLimits kMapLimits[] = {{}, {.short_list = 2, .parts_of_partition = 2}, {.positions_max = 24}};
+// Several groups of digests, and several offers of former ranges; slow.
 constexpr uint32_t kManyPartitions = 512;
 constexpr uint64_t kManyPartitionsOneIn = 40;
 constexpr uint64_t kHashedOneIn = 10;

@@ -313,7 +313,6 @@ void SimulatedNode::begin_anew(bool plan_only) {
   plan_only_ = plan_only;
   left_ = false;
   start_failure_ = {};
-  ++times_left_;
   directory_.wipe();
   empty_keyring();
   member_ = NodeId();

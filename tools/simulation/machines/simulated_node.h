@@ -186,11 +186,9 @@ class SimulatedNode {
   bool was_refused() const { return start_failure_.code() == StatusCode::kForbidden; }
   // Why a start failed last; OK if none has.
   const Status& start_failure() const { return start_failure_; }
-  uint64_t times_left() const { return times_left_; }
   // Of a machine that has left and isn't running: an empty directory, and nobody's. It asks to be taken in,
   // or waits until a plan does so.
   void begin_anew(bool plan_only);
-  bool waits_for_plan() const { return plan_only_ && running() && !identity_.cluster; }
   bool asks_to_join() const { return !plan_only_ && running() && !identity_.cluster; }
   // All that it has been.
   const std::vector<NodeId>& nodes() const { return nodes_; }
@@ -285,7 +283,6 @@ class SimulatedNode {
   bool left_ = false;
   Status start_failure_;
   bool plan_only_ = false;
-  uint64_t times_left_ = 0;
   bool founds_ = false;  // the cluster, where its disk is empty
   uint64_t epoch_ = 0;
   uint64_t lives_ = 0;  // that have served

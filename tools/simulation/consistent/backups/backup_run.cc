@@ -1,6 +1,5 @@
 #include "tools/simulation/consistent/backups/backup_run.h"
 
-#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 #include <set>
@@ -8,7 +7,6 @@
 
 #include "base/text.h"
 #include "replication/protocol/cut_messages.h"
-#include "tools/simulation/history/ordered_buckets.h"
 #include "wire/peer/peer_codec.h"
 
 namespace ringkv::simulation {
