@@ -149,8 +149,9 @@ void AtomicRun::on_read(Reading& state, size_t index, const Result<Record>& reco
   if (++state.replies < entries_.size()) return;
   if (!state.failure.ok()) return finish(state.failure, {}, event);
   if (state.needs_locks) return begin_attempt(event);
-  if (state.is_second_pass || planted(Plant::kReadOnce))
-    return finish({}, encode_entry_outcomes(outcomes_), event);
+  bool is_last_pass = state.is_second_pass;
+  if (planted(Plant::kReadOnce)) is_last_pass = true;
+  if (is_last_pass) return finish({}, encode_entry_outcomes(outcomes_), event);
   state_ = Reading{.is_second_pass = true};
   get_all(event);
 }
@@ -159,7 +160,9 @@ void AtomicRun::on_read(Reading& state, size_t index, const Result<Record>& reco
 // meanwhile.
 bool AtomicRun::take_read(Reading& state, size_t index, const Record& record) {
   const uint64_t revision = record.versions.empty() ? 0 : visible_revision(record.versions.front());
-  if (revision == 0 && !planted(Plant::kAbsentTwice)) return false;
+  bool is_absent = revision == 0;
+  if (planted(Plant::kAbsentTwice)) is_absent = false;
+  if (is_absent) return false;
   if (state.is_second_pass) return revision == outcomes_[index].revision;
   if (revision != entries_[index].if_revision.value_or(revision)) return false;
   outcomes_[index].revision = revision;
@@ -224,7 +227,7 @@ void AtomicRun::on_placed(const AtomicAttempt& attempt, size_t index, const Clie
   auto* state = std::get_if<Locking>(&state_);
   if (state == nullptr || !state->attempt.name.is(attempt))
     return remove(attempt, index, reply.status, event);
-  if (reply.status.code() == StatusCode::kUnknownOutcome && planted(Plant::kResendIntent))
+  if (planted(Plant::kResendIntent) && reply.status.code() == StatusCode::kUnknownOutcome)
     return place(state->attempt, index, event);
   state->attempt.placed[index] = reply.status;
   if (const auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
@@ -259,7 +262,9 @@ void AtomicRun::on_refused(Locking& state, const Status& refusal, StepEvent even
   // A command with a turn reads its keys again, whichever entry has failed.
   if (!depends_on_value(refusal) || state.locked == 0 || turn_ != nullptr)
     return abandon(state.attempt, refusal, event);
-  if (state.sent_in_order != state.locked && !planted(Plant::kRefuseBeforeLocks)) {
+  bool must_test_again = state.sent_in_order != state.locked;
+  if (planted(Plant::kRefuseBeforeLocks)) must_test_again = false;
+  if (must_test_again) {
     state.sent_in_order = state.locked;
     return place(state.attempt, state.locked, event);
   }
@@ -269,9 +274,8 @@ void AtomicRun::on_refused(Locking& state, const Status& refusal, StepEvent even
 
 void AtomicRun::on_slot_read(const Confirming& state, const Result<Record>& slot, StepEvent event) {
   if (!slot.ok()) return abandon(state.attempt, with_nothing_written(slot.status()), event);
-  const bool is_aborted = !slot->versions.empty() &&
-                          has_decided(slot->versions.front(), state.attempt.name) &&
-                          !planted(Plant::kRefuseAfterAbort);
+  bool is_aborted = !slot->versions.empty() && has_decided(slot->versions.front(), state.attempt.name);
+  if (planted(Plant::kRefuseAfterAbort)) is_aborted = false;
   abandon(state.attempt, is_aborted ? aborted_by_others() : state.refusal, event);
 }
 
@@ -290,8 +294,9 @@ void AtomicRun::decide(const Deciding& state, StepEvent event) {
 
 void AtomicRun::on_decided(Deciding& state, const ClientReply& reply, StepEvent event) {
   if (reply.status.ok() && reply.outcome == kCommittedOutcome) return on_committed(state.attempt.name, event);
-  if (reply.status.ok() || planted(Plant::kAbandonInDoubt))
-    return abandon(state.attempt, aborted_by_others(), event);
+  bool was_aborted = reply.status.ok();
+  if (planted(Plant::kAbandonInDoubt)) was_aborted = true;
+  if (was_aborted) return abandon(state.attempt, aborted_by_others(), event);
   if (reply.status.code() == StatusCode::kUnknownOutcome) state.doubt = reply.status;
   const Time next_try_by = decides_until();
   const bool must_answer = !shared_.steps.may_repeat() || event.now() >= arrival_.deadline;

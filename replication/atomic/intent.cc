@@ -50,7 +50,9 @@ std::optional<Version> settled_version(const Version& state, const AtomicStep& s
   ByteReader in(state.intent);
   const auto effect = static_cast<IntentEffect>(in.u8());
   const AtomicAttempt holder = read_attempt(in);
-  if (!holder.is(step.attempt) && !planted(Plant::kSettleAnyIntent)) return std::nullopt;
+  bool is_holder = holder.is(step.attempt);
+  if (planted(Plant::kSettleAnyIntent)) is_holder = true;
+  if (!is_holder) return std::nullopt;
   if (step.kind == AtomicStep::Kind::kRemove || effect == IntentEffect::kKeeps) {
     Version kept = state;
     kept.intent.clear();
@@ -70,10 +72,12 @@ std::optional<Version> settled_version(const Version& state, const AtomicStep& s
 
 std::optional<Version> decided_slot(const Version& slot, const AtomicStep& step, uint64_t now_ms) {
   const bool is_commit = step.kind == AtomicStep::Kind::kCommit;
-  if (decision_in(slot).number >= step.attempt.number + (planted(Plant::kDecideTwice) ? 1 : 0))
-    return std::nullopt;
-  if (!is_commit && planted(Plant::kRemoveWithoutAbort)) return std::nullopt;
-  Version next{.expires_at_ms = planted(Plant::kEraseSlot) ? now_ms + 500 : 0};
+  bool is_decided = decision_in(slot).number >= step.attempt.number;
+  if (planted(Plant::kDecideTwice)) is_decided = decision_in(slot).number >= step.attempt.number + 1;
+  if (is_decided) return std::nullopt;
+  if (planted(Plant::kRemoveWithoutAbort) && !is_commit) return std::nullopt;
+  Version next{};
+  if (planted(Plant::kEraseSlot)) next.expires_at_ms = now_ms + 500;
   ByteWriter out(next.value);
   out.varint(step.attempt.number);
   out.u8(is_commit ? 1 : 0);
@@ -87,14 +91,16 @@ bool has_decided(const Version& slot, const AtomicAttempt& attempt) {
 // A later number means that the attempt was abandoned, or has no intent left.
 bool has_committed(const Version& slot, const AtomicAttempt& attempt) {
   const SlotDecision decision = decision_in(slot);
-  return decision.is_commit && (decision.number == attempt.number || planted(Plant::kIgnoreSlotNumber));
+  if (planted(Plant::kIgnoreSlotNumber)) return decision.is_commit;
+  return decision.is_commit && decision.number == attempt.number;
 }
 
 // A value takes its space when its intent is placed. A settled version has a value revision.
 bool needs_disk_space(std::string_view bucket, const Version& written) {
   if (has_intent(written)) return static_cast<IntentEffect>(written.intent.front()) == IntentEffect::kWrites;
   const bool finishes_attempt = bucket == kSlotBucket || written.value_revision != 0;
-  return !is_marker(written) && (!finishes_attempt || planted(Plant::kSettleNeedsSpace));
+  if (planted(Plant::kSettleNeedsSpace)) return !is_marker(written);
+  return !is_marker(written) && !finishes_attempt;
 }
 
 }  // namespace ringkv

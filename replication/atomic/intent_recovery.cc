@@ -38,8 +38,8 @@ void IntentRecovery::on_decided(const ClientReply& reply, StepEvent event) {
 
 // The get outlasts the proposer's next abort, so one lost message doesn't make a key count as stuck.
 void IntentRecovery::probe(StepEvent event) {
-  if (!steps_.may_repeat() || steps_.is_dropped(overdue_.name.bucket) || planted(Plant::kHideStuckIntent))
-    return on_probed({}, event);
+  if (planted(Plant::kHideStuckIntent)) return on_probed({}, event);
+  if (!steps_.may_repeat() || steps_.is_dropped(overdue_.name.bucket)) return on_probed({}, event);
   steps_.get(reply_to(), overdue_.name.bucket, overdue_.name.key, event.now() + steps_.patience(1), event);
 }
 

@@ -9,7 +9,8 @@
 namespace ringkv {
 
 void IntentWait::add_waiter(const AtomicAttempt& waiter, Duration round_trip, Time now) {
-  if (waiter.began > holder_.began || planted(Plant::kNoPriority)) return;
+  if (planted(Plant::kNoPriority)) return;
+  if (waiter.began > holder_.began) return;
   // A write that takes its keys over from a read arrives just before that read's settlement.
   shorten(waiter.began == AtomicTurn::kGoesFirst ? now : since_, round_trip);
 }

@@ -23,7 +23,8 @@ void Settlement::on_reply(size_t index, const AtomicStep*, const ClientReply& re
   if (!is_settled && steps_.may_repeat() && event.now() < repeat_until_)
     return steps_.pause(reply_to(index), ++keys_[index].failures, repeat_until_, event);
   ++(is_settled ? settled_ : given_up_);
-  if (step_.kind != AtomicStep::Kind::kApply || planted(Plant::kReuseSlotEarly)) return;
+  if (planted(Plant::kReuseSlotEarly)) return;
+  if (step_.kind != AtomicStep::Kind::kApply) return;
   if (settled_ == keys_.size()) return slots_.give_back(step_.attempt);
   if (settled_ + given_up_ == keys_.size()) slots_.give_up();
 }

@@ -23,7 +23,8 @@ SlotPool::Reach SlotPool::reach_of(const AtomicAttempt& attempt) const {
 
 SlotPool::Reach SlotPool::ideal_reach() const {
   const bool has_others = view_.ring().description().members.size() > view_.ring().read_list(0).size();
-  return has_others && !planted(Plant::kOwnSlots) ? Reach::kAllOthers : Reach::kAll;
+  if (planted(Plant::kOwnSlots)) return Reach::kAll;
+  return has_others ? Reach::kAllOthers : Reach::kAll;
 }
 
 // A commit needs no forwarding if this node is the slot's first owner. After a refusal that is no advantage,

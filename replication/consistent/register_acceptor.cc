@@ -42,7 +42,8 @@ Status too_many_boots() {
 }  // namespace
 
 bool RegisterAcceptor::may_vote(Partition partition) const {
-  if (parts_.wholeness.is_whole(partition) || planted(Plant::kVoteIncomplete)) return true;
+  if (planted(Plant::kVoteIncomplete)) return true;
+  if (parts_.wholeness.is_whole(partition)) return true;
   const Ring& ring = view_.ring();
   return ring.description().change && !ring.description().change->switched &&
          !ring.is_present_owner(view_.self(), partition);
@@ -66,7 +67,9 @@ std::optional<Record> RegisterAcceptor::copy_at_hand(const Place& place) const {
 
 // The epoch gate has checked the epoch too, but the ring may have changed while the step waited for its key.
 Status RegisterAcceptor::check_may_vote(const Place& place, uint64_t epoch) const {
-  if (epoch != view_.ring().epoch() && !planted(Plant::kStaleEpoch))
+  bool is_of_other_epoch = epoch != view_.ring().epoch();
+  if (planted(Plant::kStaleEpoch)) is_of_other_epoch = false;
+  if (is_of_other_epoch)
     return {StatusCode::kStaleEpoch, cat("has moved on to epoch ", view_.ring().epoch())};
   return may_vote(place.partition) ? Status() : unavailable("is still catching up (see `kvctl transfers`)");
 }
@@ -202,10 +205,9 @@ void RegisterAcceptor::bury(const RegisterBury& bury, const RecordHead& newest, 
                             Moment moment, MessageOutbox& outbox) {
   if (held.versions.size() != 1 || held.versions.front().dot != bury.marker) return;
   const auto& [bucket, key, place] = bury.name;
-  const Version tombstone{.dot = parts_.store.next_dot(),
-                          .kind = VersionKind::kTombstone,
-                          .time = planted(Plant::kTombstoneNewTime) ? promises_.next_ballot(moment.wall_now)
-                                                                    : held.versions.front().time};
+  Version tombstone{
+      .dot = parts_.store.next_dot(), .kind = VersionKind::kTombstone, .time = held.versions.front().time};
+  if (planted(Plant::kTombstoneNewTime)) tombstone.time = promises_.next_ballot(moment.wall_now);
   const Record after = stamped(held, {tombstone, std::nullopt}, Conflict::kLastWriterWins);
   if (!within_limits(after)) return;
   const EncodedRecord encoded = parts_.store.encoded(place, key, after);

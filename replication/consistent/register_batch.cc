@@ -9,7 +9,9 @@ namespace {
 
 // Without a version, the key's earlier revisions are unknown, and only the ballot is certainly above them.
 uint64_t start_of_count(const std::optional<Version>& found, const RegisterBatch::Round& round) {
-  if (!found && !planted(Plant::kBatchOnNothing)) return round.ballot - 1;
+  bool is_new_key = !found;
+  if (planted(Plant::kBatchOnNothing)) is_new_key = false;
+  if (is_new_key) return round.ballot - 1;
   const uint64_t room = std::min<uint64_t>({round.queued, RegisterBatch::kWritesMax, round.ballot});
   return std::max<uint64_t>(found ? found->time : 0, round.ballot - room);
 }
@@ -46,7 +48,9 @@ bool RegisterBatch::add(const RegisterWrite& write, bool goes_alone, std::option
     state_ = *std::move(effect.next);
     ++writes_;
     bytes_ += state_.value.size();
-    is_full_ = goes_alone || bytes_ >= kBytesMax || (revision >= round_.ballot && !planted(Plant::kNoRoom));
+    bool is_last_revision = revision >= round_.ballot;
+    if (planted(Plant::kNoRoom)) is_last_revision = false;
+    is_full_ = goes_alone || bytes_ >= kBytesMax || is_last_revision;
     has_expired_ = has_expired;
     has_placed_ = write.places();
     has_written_value_ = has_written_value_ || !write.put.step;
@@ -67,8 +71,8 @@ bool RegisterBatch::add_get() {
 }
 
 Version RegisterBatch::finish() {
-  if (writes_ == 0 || state_.revision == round_.ballot || planted(Plant::kLastNotBallot))
-    return std::move(state_);
+  if (planted(Plant::kLastNotBallot)) return std::move(state_);
+  if (writes_ == 0 || state_.revision == round_.ballot) return std::move(state_);
   const uint64_t counted = std::exchange(state_.revision, round_.ballot);
   for (const auto& [write, verdict] : since_last_change_) {
     if (verdict->revision == counted) verdict->revision = round_.ballot;

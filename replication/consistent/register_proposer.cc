@@ -192,7 +192,8 @@ void RegisterProposer::check_patience(Queue& queue, Time now, MessageOutbox& out
   const Duration round_trip = view.longest_round_trip(view.owners_of(queue.name.place.partition));
   if (oldest != queue.jobs.end()) queue.wait->add_waiter(oldest->write->put.step->attempt, round_trip, now);
   const AtomicAttempt& holder = queue.wait->holder();
-  const bool is_dead = view.seems_ended(holder.boot) && !planted(Plant::kWaitForDeadBoot);
+  bool is_dead = view.seems_ended(holder.boot);
+  if (planted(Plant::kWaitForDeadBoot)) is_dead = false;
   if (is_dead) queue.wait->shorten(now, round_trip);
   if (queue.wait->take_if_due(now)) {
     outbox.send(view.self(), IntentOverdue{queue.name, holder});
@@ -275,8 +276,11 @@ void RegisterProposer::on_proof(Queue& queue, std::optional<RegisterReads::Proof
       proof->state ? std::make_shared<const std::string>(encoded_alone(*proof->state)) : nullptr,
       std::move(proof->owners)};
   const Version state = unchanged_state(std::move(proof->state), 0, now_ms);
-  while (!queue.jobs.empty() && (queue.jobs.front().was_queued_before || planted(Plant::kAnswerLateJob))) {
+  while (!queue.jobs.empty()) {
     const Job& job = queue.jobs.front();
+    bool is_late = !job.was_queued_before;
+    if (planted(Plant::kAnswerLateJob)) is_late = false;
+    if (is_late) break;
     const std::optional<WriteVerdict> verdict =
         job.write ? verdict_without_change(*job.write, state, now_ms) : WriteVerdict();
     if (!verdict || !job.notes.empty() || (!job.write && chosen.record == nullptr))
@@ -407,7 +411,7 @@ void RegisterProposer::propose(Queue& queue, Moment moment, MessageOutbox& outbo
   const uint64_t now_ms = milliseconds(moment.wall_now);
   std::optional<Version> found = round.take_found();
   queue.retry_at = moment.now + phase_patience(environment_.view, round, queue.lost_rounds);
-  if (queue.retires_until && found && planted(Plant::kRetireIntent)) found->intent.clear();
+  if (planted(Plant::kRetireIntent) && queue.retires_until && found) found->intent.clear();
   if (queue.retires_until && (!found || is_live(*found, now_ms) || has_intent(*found))) return end(queue);
   fail_overdue(queue, moment.now, outbox);  // One of them would have the stamp of all refused.
   if (!settle_doubts(queue, found, moment.now, outbox)) {
@@ -499,8 +503,8 @@ void RegisterProposer::on_ring(Moment moment, MessageOutbox& outbox) {
       fail(queue, unavailable("its bucket was dropped"), moment.now, outbox);
     } else if (queue.retires_until) {
       end(queue);
-    } else if (queue.round && queue.round->epoch() != ring.epoch && !planted(Plant::kStaleEpoch)) {
-      begin_round(queue, moment, outbox);
+    } else if (queue.round && queue.round->epoch() != ring.epoch) {
+      if (!planted(Plant::kStaleEpoch)) begin_round(queue, moment, outbox);
     }
   }
 }

@@ -184,8 +184,9 @@ void RegisterReads::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& ou
   // Only a round may declare a value expired, and only the proposer waits for an intent.
   bool is_final =
       chosen != nullptr && (is_marker(*chosen) || is_live(*chosen, milliseconds(moment.wall_now)));
-  if (chosen != nullptr && has_intent(*chosen))
-    is_final = is_for_proposer(read) || planted(Plant::kReadPastIntent);
+  const bool is_locked = chosen != nullptr && has_intent(*chosen);
+  if (is_locked) is_final = is_for_proposer(read);
+  if (planted(Plant::kReadPastIntent) && is_locked) is_final = true;
   if (is_final || proves_absence(read)) {
     if (!is_for_proposer(read)) ++statistics_.quick_gets;
     answer(at, is_final ? std::optional(std::move(*chosen)) : std::nullopt, moment, outbox);
@@ -211,10 +212,13 @@ bool RegisterReads::proves_absence(const Read& read) {
 Version* RegisterReads::chosen_in(Read& read) {
   for (Answer& one : read.answers) {
     if (!one.version || one.version->kind == VersionKind::kTombstone) continue;
-    if (one.version->owner_mark != read.quorum.owner_mark() && !planted(Plant::kIgnoreOwnerMark)) continue;
+    bool is_of_other_owners = one.version->owner_mark != read.quorum.owner_mark();
+    if (planted(Plant::kIgnoreOwnerMark)) is_of_other_owners = false;
+    if (is_of_other_owners) continue;
     std::vector<NodeId> voters;
     for (const Answer& other : read.answers) {
-      if (other.hash == one.hash && (other.voted || planted(Plant::kCountCopies)))
+      if (other.hash == one.hash && other.voted) voters.push_back(other.owner);
+      if (planted(Plant::kCountCopies) && other.hash == one.hash && !other.voted)
         voters.push_back(other.owner);
     }
     if (read.quorum.is_reached_by(voters)) return &*one.version;
@@ -290,7 +294,8 @@ void RegisterReads::begin_again_if(Predicate is_void, Time now, MessageOutbox& o
 }
 
 void RegisterReads::on_ring(Time now, MessageOutbox& outbox) {
-  begin_again_if([](const Read&) { return !planted(Plant::kStaleEpoch); }, now, outbox);
+  if (planted(Plant::kStaleEpoch)) return;
+  begin_again_if([](const Read&) { return true; }, now, outbox);
 }
 
 void RegisterReads::on_view(Time now, MessageOutbox& outbox) {

@@ -55,12 +55,16 @@ void RegisterRound::on(const RegisterPromise& promise, const RetiredBoots* retir
   Result<Record> record =
       promise.record == nullptr ? Result<Record>(Record()) : decode_record(*promise.record);
   if (!count(promise.replica, record.ok() ? promise.status : record.status(), promise.promised)) return;
-  if (is_retirement_ && !planted(Plant::kRetireWithoutContexts)) {
+  bool joins_contexts = is_retirement_;
+  if (planted(Plant::kRetireWithoutContexts)) joins_contexts = false;
+  if (joins_contexts) {
     record->context.vector.read_marks_by(retired);
     seen_.join(record->context);
   }
   // A future owner may still hold data from an earlier time as an owner.
-  if (!quorum_.is_in_read_list(promise.replica) && !planted(Plant::kValueFromGainer)) return;
+  bool is_future_owner = !quorum_.is_in_read_list(promise.replica);
+  if (planted(Plant::kValueFromGainer)) is_future_owner = false;
+  if (is_future_owner) return;
   for (Version& version : record->versions) {
     if (!found_ || version.time > found_->time) found_ = std::move(version);
   }
@@ -114,7 +118,8 @@ void RegisterRound::on_link_restored(NodeId node, MessageOutbox& outbox) const {
 // do.
 bool RegisterRound::suffice(const std::vector<NodeId>& nodes) const {
   if (phase_ == Phase::kPreparing && !has_node(nodes, view_.self())) return false;
-  if (is_retirement_ && !planted(Plant::kRetireByMajority)) return nodes.size() == quorum_.holders().size();
+  if (planted(Plant::kRetireByMajority)) return quorum_.is_reached_by(nodes);
+  if (is_retirement_) return nodes.size() == quorum_.holders().size();
   return quorum_.is_reached_by(nodes);
 }
 

@@ -145,7 +145,8 @@ WriteEffect placed(const RegisterWrite& write, const Version& state, uint64_t re
   WriteEffect effect = step.kind == AtomicStep::Kind::kPlaceCheck
                            ? WriteEffect{{.revision = visible_revision(state)}}
                            : written(write, state, revision, now_ms);
-  if (!effect.verdict.status.ok() || (!effect.next && planted(Plant::kNoIntentForReads))) return effect;
+  if (!effect.verdict.status.ok()) return effect;
+  if (planted(Plant::kNoIntentForReads) && !effect.next) return effect;
   if (effect.next && visible_revision(state) != 0 && effect.next->value.size() <= state.value.size())
     effect.may_exceed_group = true;
   effect.next = with_intent(state, step.attempt, effect.next);
@@ -195,10 +196,12 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
 // otherwise conclude that nothing was written since its own stamp.
 Version unchanged_state(std::optional<Version> found, RegisterBallot ballot, uint64_t now_ms) {
   if (found && is_live(*found, now_ms)) return *std::move(found);
-  if (found && has_intent(*found) && (is_marker(*found) || !planted(Plant::kExpireUnderIntent)))
-    return *std::move(found);
+  bool is_locked = found && has_intent(*found);
+  if (planted(Plant::kExpireUnderIntent) && is_locked) is_locked = is_marker(*found);
+  if (is_locked) return *std::move(found);
   Version marker = marker_version();
-  marker.revision = found ? found->revision : planted(Plant::kMarkerRevisionZero) ? 0 : ballot;
+  marker.revision = found ? found->revision : ballot;
+  if (planted(Plant::kMarkerRevisionZero) && !found) marker.revision = 0;
   // A retry takes a marker with its own operation id for its delete, so an expired value loses its id.
   if (found && is_marker(*found)) marker.operation = found->operation;
   return marker;

@@ -54,7 +54,9 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
   }
   if (!boots_.all_met || boots_.digest == 0 || ring.description().change) return;
   if (clear_digest_ != boots_.digest) return look(moment, outbox);
-  if (!boots_.all_without_hints && !planted(Plant::kCloseBeforeRounds)) return all_clear_since_.reset();
+  bool awaits_hints = !boots_.all_without_hints;
+  if (planted(Plant::kCloseBeforeRounds)) awaits_hints = false;
+  if (awaits_hints) return all_clear_since_.reset();
   if (!all_clear_since_) all_clear_since_ = moment.now;
   if (moment.now < close_at_ || (boots_.retires && environment_.store.floors().closed().empty())) return;
   close_at_ = moment.now + kClosePause;
@@ -62,7 +64,9 @@ void BootClosing::tick(Moment moment, const std::map<Actor, Sweeper::Blocked>& b
       boots_.retires ? std::vector<Actor>() : to_close(moment.now, blocking, last_complete);
   const std::vector<Partition> limited = limited_partitions();
   if (ended.empty() && limited.empty()) return;
-  if (!may_close(Time::min(), last_complete) && !planted(Plant::kCloseBeforeRounds)) return;
+  bool awaits_rounds = !may_close(Time::min(), last_complete);
+  if (planted(Plant::kCloseBeforeRounds)) awaits_rounds = false;
+  if (awaits_rounds) return;
   leave_out_foreign();
   environment_.store.close_lives(ended);
   // Where closed lives didn't count until now, since the data had gone with a move: they do from now on, for
@@ -118,7 +122,9 @@ void BootClosing::look_again(Time now) {
 
 bool BootClosing::on(const HintsRead& read, Moment moment, MessageOutbox& outbox) {
   if (!look_ || look_->ticket != read.ticket) return false;
-  if (!read.status.ok() || (has_life_over(read.slice) && !planted(Plant::kIgnoreHints))) {
+  bool is_known_clear = read.status.ok() && !has_life_over(read.slice);
+  if (planted(Plant::kIgnoreHints)) is_known_clear = read.status.ok();
+  if (!is_known_clear) {
     look_again(moment.now);
     return true;
   }
@@ -162,7 +168,8 @@ std::vector<NodeId> BootClosing::other_owners() const {
 
 bool BootClosing::may_close(Time since, const LastComplete& last_complete) const {
   if (!all_clear_since_ || !boots_.all_met || !boots_.all_without_hints) return false;
-  since = planted(Plant::kEarlyRounds) ? Time::min() : std::max(since, *all_clear_since_ + kSettles);
+  since = std::max(since, *all_clear_since_ + kSettles);
+  if (planted(Plant::kEarlyRounds)) since = Time::min();
   return std::all_of(other_owners_.begin(), other_owners_.end(), [&](NodeId node) {
     const std::optional<Time> begun = last_complete(node);
     return begun && *begun > since;

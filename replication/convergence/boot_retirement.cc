@@ -101,7 +101,8 @@ void BootRetirement::on_committed(BatchNumber batch) {
 // ---- 1. Ended boots
 
 bool BootRetirement::has_ended(const Actor& boot) const {
-  const bool is_over = closing_.is_over(boot) || (planted(Plant::kRetireLiveBoot) && !is_mark(boot));
+  bool is_over = closing_.is_over(boot);
+  if (planted(Plant::kRetireLiveBoot) && !is_mark(boot)) is_over = true;
   return is_over && !retired().covers(retired().head(), boot);
 }
 
@@ -177,7 +178,8 @@ void BootRetirement::report_ended(Time now, const BootClosing::LastComplete& las
   if (!report_at_) report_at_ = is_follow_up ? now : now + kReportPause;
   if (now < *report_at_) return;
   needs_feature_ = !has_feature();
-  const bool is_awaited = closing_.boots().all_closed_head || is_follow_up || planted(Plant::kHurryBatch);
+  bool is_awaited = closing_.boots().all_closed_head || is_follow_up;
+  if (planted(Plant::kHurryBatch)) is_awaited = true;
   if (needs_feature_ || !is_awaited) return;
   report_at_ = now + kReportPause;
   outbox.send(appender(), BootsEnded{std::move(ended)});
@@ -196,7 +198,9 @@ void BootRetirement::append(Time now, MessageOutbox& outbox) {
   const BootClosing::Boots& boots = closing_.boots();
   const Mark head = retired().head();
   if (appender() != environment_.settings.self || !has_feature() || boots.retired_head != head.digest) return;
-  if ((!boots.all_closed_head && !planted(Plant::kHurryBatch)) || (append_at_ && now < *append_at_)) return;
+  bool is_head_open = !boots.all_closed_head;
+  if (planted(Plant::kHurryBatch)) is_head_open = false;
+  if (is_head_open || (append_at_ && now < *append_at_)) return;
   append_at_.reset();
   std::set<Actor> ended = std::exchange(reported_, {});
   std::erase_if(ended, [this](const Actor& boot) { return !has_ended(boot); });
@@ -222,17 +226,18 @@ void BootRetirement::close(Time now, const BootClosing::LastComplete& last_compl
   // The conditions say nothing of a boot that still runs. Its node takes a new boot when it learns of the
   // batch.
   const auto is_retired = [&](const Actor& boot) { return retired().covers(head, boot); };
-  if (std::any_of(boots.latest.begin(), boots.latest.end(), is_retired) && !planted(Plant::kRetireLiveBoot) &&
-      !planted(Plant::kCoverUnlistedBoot))
-    return;
+  bool covers_running_boot = std::any_of(boots.latest.begin(), boots.latest.end(), is_retired);
+  if (planted(Plant::kRetireLiveBoot) || planted(Plant::kCoverUnlistedBoot)) covers_running_boot = false;
+  if (covers_running_boot) return;
   add_mark_to_floors(head, outbox);
 }
 
 void BootRetirement::add_mark_to_floors(const Mark& mark, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   for (Partition partition = 0; partition < view.ring().partitions(); ++partition) {
-    if (view.ring().is_owner(view.self(), partition) || planted(Plant::kMarkEverywhere))
-      environment_.store.retire(partition, mark);
+    bool is_owned = view.ring().is_owner(view.self(), partition);
+    if (planted(Plant::kMarkEverywhere)) is_owned = true;
+    if (is_owned) environment_.store.retire(partition, mark);
   }
   outbox.staged();
   environment_.floors_raised = true;

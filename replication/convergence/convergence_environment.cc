@@ -7,8 +7,9 @@
 namespace ringkv {
 
 bool ConvergenceEnvironment::awaits_new_epoch() const {
+  if (planted(Plant::kCatchUpInOldEpoch)) return false;
   return may_have_lost_votes && !has_renewed_ring && wholeness.incomplete() > 0 &&
-         view.ring().description().has_consistent_bucket() && !planted(Plant::kCatchUpInOldEpoch);
+         view.ring().description().has_consistent_bucket();
 }
 
 void ConvergenceEnvironment::on_round(const std::vector<Partition>& partitions, NodeId source,

@@ -61,7 +61,8 @@ void FormerRanges::on(NodeId from, const RangesTaken& taken, Moment moment) {
 
 Time FormerRanges::drop_time_of(const Former& former) const {
   if (planted(Plant::kDropUntaken)) return Time::min();
-  if (!former.taken_at || planted(Plant::kKeepFormer)) return Time::max();
+  if (planted(Plant::kKeepFormer)) return Time::max();
+  if (!former.taken_at) return Time::max();
   return std::max(*former.taken_at + environment_.settings.drop_grace, former.since + kSettles);
 }
 

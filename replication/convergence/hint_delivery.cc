@@ -201,7 +201,9 @@ bool HintDelivery::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& ou
   Flight& flight = course.flights.at(ack.request);
   const NodeId owner = ack.hint_for ? ack.hint_for : ack.replica;
   if (!flight.awaited.contains(owner)) return true;
-  if (!ack.status.ok() && !planted(Plant::kForgetRefusedHint)) {
+  bool is_refused = !ack.status.ok();
+  if (planted(Plant::kForgetRefusedHint)) is_refused = false;
+  if (is_refused) {
     on_failure(course, ack.request, ack.status.code(), moment.now);
   } else {
     flight.awaited.erase(owner);
@@ -253,7 +255,8 @@ void HintDelivery::expire(Course& course, Time now) {
 
 void HintDelivery::adapt(NodeId node, Course& course, Duration latency, Time sent, Time now) const {
   const Duration round_trip = environment_.view.round_trip(node);
-  const bool far = round_trip > Duration::zero() && !planted(Plant::kNarrowFarHints);
+  bool far = round_trip > Duration::zero();
+  if (planted(Plant::kNarrowFarHints)) far = false;
   // The link may have become longer since the quickest acknowledgement.
   course.quickest = std::max(std::min(course.quickest, latency), round_trip);
   if (latency < course.quickest + kQuick) {

@@ -162,8 +162,9 @@ void HintKeeper::run(const std::string& hint_key, const std::string* read, Time 
 
 void HintKeeper::apply(Keep& keep, const std::string& held, MessageOutbox& outbox) {
   const HintPut& put = keep.put;
-  if (!put.is_spare && !planted(Plant::kSpareMergedHint))
-    environment_.hints.mark_counted(put.intended, put.place.storage_key);
+  bool may_count = !put.is_spare;
+  if (planted(Plant::kSpareMergedHint)) may_count = false;
+  if (may_count) environment_.hints.mark_counted(put.intended, put.place.storage_key);
   if (held.empty()) return stage(keep, *put.record, held, outbox);
   Result<RecordHead> head = decode_record_head(held);
   if (!head.ok()) return refuse(keep, head.status(), outbox);
@@ -242,7 +243,9 @@ void HintKeeper::apply(const HintCovered& covered, const std::string& held, Mess
   if (held.empty()) return;
   const Result<RecordHead> head = decode_record_head(held);
   if (!head.ok()) return;
-  if (!is_covered(*head, covered.context) && !planted(Plant::kCancelUncoveredHint)) return;
+  bool is_still_needed = !is_covered(*head, covered.context);
+  if (planted(Plant::kCancelUncoveredHint)) is_still_needed = false;
+  if (is_still_needed) return;
   environment_.hints.erase(covered.intended, covered.place.storage_key, held);
   outbox.staged();
   ConvergenceStatistics& statistics = environment_.statistics;

@@ -16,7 +16,8 @@ void HintPacer::on_hint(NodeId from, const ReplicaPut& hint, Time now, bool has_
   const Duration at_whole_pace = pace_.charge_hint(hint.record->size(), now);
   const Duration cost = has_whole_pace ? at_whole_pace : at_whole_pace * 4 / 3;
   paid_at_ = std::min(std::max(paid_at_, now - kHintBurst) + cost, now + kDelayMax);
-  if (paid_at_ <= now || delayed_.size() >= kDelayedMax || planted(Plant::kUnpacedHints)) return;
+  if (planted(Plant::kUnpacedHints)) return;
+  if (paid_at_ <= now || delayed_.size() >= kDelayedMax) return;
   delayed_.try_emplace({from, hint.request}, Delayed{paid_at_, std::nullopt});
 }
 

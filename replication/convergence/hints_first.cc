@@ -13,12 +13,14 @@ void HintsFirst::on_return(NodeId node, Time now) {
 }
 
 void HintsFirst::on_delivered(NodeId node, Time now) {
-  if (backlogs_.contains(node) || planted(Plant::kWaitForLaterHints)) backlogs_[node] = now;
+  if (planted(Plant::kWaitForLaterHints)) backlogs_[node] = now;
+  if (backlogs_.contains(node)) backlogs_[node] = now;
 }
 
 // The hints of an unreachable member are only looked through.
 void HintsFirst::on_walk_ended(NodeId node) {
-  if (view_.is_reachable(node) && !planted(Plant::kWaitForLaterHints)) backlogs_.erase(node);
+  if (planted(Plant::kWaitForLaterHints)) return;
+  if (view_.is_reachable(node)) backlogs_.erase(node);
 }
 
 void HintsFirst::on_unreachable(NodeId node) {
@@ -29,7 +31,8 @@ void HintsFirst::on_unreachable(NodeId node) {
 bool HintsFirst::has_backlog_for(NodeId node, Time now) const {
   const auto backlog = backlogs_.find(node);
   if (backlog == backlogs_.end() || !hints_.counts().contains(node)) return false;
-  return now < backlog->second + kPatience || planted(Plant::kWaitForStuckHints);
+  if (planted(Plant::kWaitForStuckHints)) return true;
+  return now < backlog->second + kPatience;
 }
 
 // A member may ask before this node has noticed its return.

@@ -194,7 +194,8 @@ void Pull::pull_on(Moment moment, MessageOutbox& outbox) {
 
 // The round trip may become known, or change, while a long pull runs.
 void Pull::look_at_distance() {
-  const bool far = environment_.view.is_far(source_) && !planted(Plant::kNarrowFarPulls);
+  bool far = environment_.view.is_far(source_);
+  if (planted(Plant::kNarrowFarPulls)) far = false;
   if (far == far_) return;
   for (const PartitionRound& round : rounds_) release(round);
   far_ = far;
@@ -203,7 +204,8 @@ void Pull::look_at_distance() {
 
 bool Pull::may_resume(const PartitionRound& round) const {
   if (!far_) return rounds_.size() < kPartitionsAtOnce && open_.count < OpenPartitions::kMax;
-  if (far_walks_ == 0 || planted(Plant::kUnboundedFarWalks)) return true;
+  if (planted(Plant::kUnboundedFarWalks)) return true;
+  if (far_walks_ == 0) return true;
   return far_walks_ < kFarWalksMax &&
          open_.far_bytes + round.answer_bytes_max() <= OpenPartitions::kFarBytesMax;
 }
@@ -265,8 +267,9 @@ bool Pull::source_has_data(Partition partition) const {
 
 // There is nothing to save with a source that lacks the data too.
 bool Pull::must_postpone(Partition partition) {
+  if (planted(Plant::kPullFromFarAtOnce)) return false;
   return !environment_.view.is_in_own_site(source_) && source_has_data(partition) &&
-         !planted(Plant::kPullFromFarAtOnce) && environment_.refill.must_wait(partition, is_periodic_);
+         environment_.refill.must_wait(partition, is_periodic_);
 }
 
 void Pull::look_at_postponed(Time now) {

@@ -139,11 +139,13 @@ void Sweeper::look_at(const TransientSlice::Entry& entry, Moment moment, Message
   ++found_.records;
   const bool is_of_register = !entry.outline.versions.empty() && is_proposal(entry.outline.versions.front());
   if (is_of_register) keep_due(place.partition);
-  if (!entry.outline.versions.empty() && has_intent(entry.outline.versions.front()) &&
-      !(head.marker && planted(Plant::kRetireIntent))) {
+  bool is_locked = !entry.outline.versions.empty() && has_intent(entry.outline.versions.front());
+  if (planted(Plant::kRetireIntent) && head.marker) is_locked = false;
+  if (is_locked) {
     // A get makes the proposer settle the intent, if its coordinator doesn't. The reply is ignored.
     const NodeId self = environment_.view.self();
-    if (environment_.view.first_owner(place.partition, kNoSite) != self || planted(Plant::kNoSweep)) return;
+    if (planted(Plant::kNoSweep)) return;
+    if (environment_.view.first_owner(place.partition, kNoSite) != self) return;
     return outbox.send(self, RegisterRead{environment_.next_number(),
                                           {std::string(parts->bucket), std::string(parts->key)},
                                           kIntentReadTimeout});
@@ -167,9 +169,12 @@ void Sweeper::ask_to_retire(RegisterName name, const RecordHead& head, Time now,
   const RingView& view = environment_.view;
   const std::vector<NodeId> owners = view.owners_of(name.place.partition);
   const auto is_reachable = [&view](NodeId owner) {
-    return view.is_reachable(owner) || planted(Plant::kRetireByMajority);
+    if (planted(Plant::kRetireByMajority)) return true;
+    return view.is_reachable(owner);
   };
-  if (view.ring().description().change || !(is_handed_over_ || planted(Plant::kRetireBeforeHandover)) ||
+  bool awaits_handover = !is_handed_over_;
+  if (planted(Plant::kRetireBeforeHandover)) awaits_handover = false;
+  if (view.ring().description().change || awaits_handover ||
       !std::all_of(owners.begin(), owners.end(), is_reachable)) {
     ++found_.blocked;
     const BucketDescription* bucket = view.ring().description().find_stored_bucket(name.bucket);
@@ -211,7 +216,8 @@ bool Sweeper::is_blocked(Partition partition, const RecordHead& head) {
       found_.unvouched[covered.actor.node][partition].raise(covered.actor, covered.counter);
     blocked = true;
   }
-  return blocked && !planted(Plant::kPurgeAboveFloor);
+  if (planted(Plant::kPurgeAboveFloor)) return false;
+  return blocked;
 }
 
 // A record that has changed meanwhile stays; one whose key has other changes to wait for is waited for.

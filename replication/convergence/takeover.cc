@@ -63,8 +63,8 @@ bool Takeover::has_heard_enough(Partition partition, const Pending& pending, con
   };
   const auto whole = static_cast<uint32_t>(std::count_if(present.begin(), present.end(), is_whole));
   if (whole < view.holders_to_hear(present)) return false;
-  return planted(Plant::kTakeOverGlobally) ||
-         each_site_has_its_count(view.ring(), view.ring().read_list(partition), LocalQuorums::kWrites,
+  if (planted(Plant::kTakeOverGlobally)) return true;
+  return each_site_has_its_count(view.ring(), view.ring().read_list(partition), LocalQuorums::kWrites,
                                  std::cref(is_whole));
 }
 
@@ -86,7 +86,8 @@ size_t Takeover::ready(const RingView& view, const Wholeness& wholeness) const {
 uint64_t Takeover::ready_epoch(const RingView& view, const Wholeness& wholeness) const {
   const std::optional<RingChange>& change = view.ring().description().change;
   if (!change || change->switched) return 0;
-  if (ready(view, wholeness) < pending_.size() && !planted(Plant::kSwitchBeforeTransfer)) return 0;
+  if (planted(Plant::kSwitchBeforeTransfer)) return view.ring().epoch();
+  if (ready(view, wholeness) < pending_.size()) return 0;
   return view.ring().epoch();
 }
 

@@ -114,7 +114,7 @@ Result<WriteTargets> write_targets(const RingView& view, Partition partition, ui
   }
   const uint32_t bucket_default = scope.default_w(bucket);
   WriteTargets targets{.partition = partition, .lists = view.write_lists(partition, scope.site)};
-  if (scope.is_local() && planted(Plant::kLocalOneList)) targets.lists.next.clear();
+  if (planted(Plant::kLocalOneList) && scope.is_local()) targets.lists.next.clear();
   const Result<uint32_t> needed = quorum_for("w", asked, bucket_default, targets.lists.present.size());
   if (!needed.ok()) return needed.status();
   targets.needed = *needed;

@@ -108,7 +108,9 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
   uint64_t first = 0;
   for (const Version& version : record.versions) {
     if (version.expires_at_ms == 0) continue;
-    if (!is_live(version, now_ms) && !planted(Plant::kReportPastExpiry)) continue;
+    bool has_expired = !is_live(version, now_ms);
+    if (planted(Plant::kReportPastExpiry)) has_expired = false;
+    if (has_expired) continue;
     first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
   }
   return first;

@@ -117,13 +117,15 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
     if (refused.ok()) {
       if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))
         put.read_first = false;
-      return puts_.start(arrival, std::move(put), bucket, std::move(place), scope,
-                         is_first || planted(Plant::kStampTypedAnywhere), outbox);
+      bool stamps_updates = is_first;
+      if (planted(Plant::kStampTypedAnywhere)) stamps_updates = true;
+      return puts_.start(arrival, std::move(put), bucket, std::move(place), scope, stamps_updates, outbox);
     }
     // Only the node that the client has asked tries the next owner.
     declined.push_back(view.self());
     first = view.first_owner(place.partition, scope.site, declined);
-    if (is_forwarded || planted(Plant::kRefuseWhenFull)) first.reset();
+    if (is_forwarded) first.reset();
+    if (planted(Plant::kRefuseWhenFull)) first.reset();
   }
   if (first) return forwards_.start(arrival, {.body = std::move(put)}, *first, std::move(declined), outbox);
   if (refused.ok()) {
@@ -208,8 +210,8 @@ bool Coordinator::answered_as_retry(const Arrival& arrival, const ClientPut& put
     environment_.operations.note_overtaken(scoped_operation(put));
     return false;
   }
-  if (put.traits().has_results() && planted(Plant::kRestampForgottenUpdate)) return false;
-  if (put.is_atomic() && planted(Plant::kRetryRunsAgain)) return false;
+  if (planted(Plant::kRestampForgottenUpdate) && put.traits().has_results()) return false;
+  if (planted(Plant::kRetryRunsAgain) && put.is_atomic()) return false;
   if (is_first_boot) environment_.statistics.count_retry_forgotten();
   // From now on this life has spoken of it, and may be named as the one that knows: it must never stamp it.
   environment_.operations.begin(scoped_operation(put),

@@ -179,9 +179,10 @@ void Forwards::on_view(Time now, MessageOutbox& outbox) {
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     const Forward& forward = forwards_.at(number);
     const NodeId to = forward.to;
-    const bool may_be_stamped =
+    bool may_be_stamped =
         forward.put() != nullptr && !forward.put()->step && !forward.refused && view.is_silent(to);
-    if (may_be_stamped && !planted(Plant::kAbandonSilentOwner)) continue;
+    if (planted(Plant::kAbandonSilentOwner)) may_be_stamped = false;
+    if (may_be_stamped) continue;
     if (!view.answers(to)) lose(number, view.unreachable(to), now, outbox);
   }
 }

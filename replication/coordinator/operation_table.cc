@@ -10,7 +10,8 @@ OperationTable::OperationTable(size_t entries_max) : entries_max_(entries_max), 
 
 OperationTable::Entry* OperationTable::find(const ScopedOperation& operation) {
   const auto at = entries_.find(operation);
-  return at == entries_.end() || planted(Plant::kForgetOperations) ? nullptr : &at->second;
+  if (planted(Plant::kForgetOperations)) return nullptr;
+  return at == entries_.end() ? nullptr : &at->second;
 }
 
 bool OperationTable::may_have_forgotten(const ScopedOperation& operation) const {

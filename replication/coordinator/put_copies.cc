@@ -22,20 +22,24 @@ PutCopies::PutCopies(const WriteLists& lists, NodeId self, const Rules& rules, T
   slots_.reserve(lists.present.size() + lists.next.size());
   held_by_.reserve(lists.present.size());
   for (const NodeId owner : lists.present) slots_.push_back({.owner = owner, .keepers = {}});
-  for (const NodeId owner : planted(Plant::kSkipDualWrite) ? std::vector<NodeId>() : lists.next) {
+  if (planted(Plant::kSkipDualWrite)) {
+    rules_.needed_next = 0;
+    return;
+  }
+  for (const NodeId owner : lists.next) {
     if (Slot* slot = slot_of(owner)) {
       slot->on_next = true;
     } else {
       slots_.push_back({.owner = owner, .on_present = false, .on_next = true, .keepers = {}});
     }
   }
-  if (lists.next.empty() || planted(Plant::kSkipDualWrite)) rules_.needed_next = 0;
+  if (lists.next.empty()) rules_.needed_next = 0;
 }
 
 void PutCopies::count_only(SiteNumber site, const RingView& view) {
   for (Slot& slot : slots_) {
-    if (view.site_of(slot.owner) != site && !planted(Plant::kCountFarAck))
-      slot.on_present = slot.on_next = false;
+    if (planted(Plant::kCountFarAck)) continue;
+    if (view.site_of(slot.owner) != site) slot.on_present = slot.on_next = false;
   }
 }
 
@@ -170,7 +174,8 @@ bool PutCopies::has_hint(const Slot& slot) const {
 bool PutCopies::is_filled(const Slot& slot) const {
   return slot.state == OwnerState::kHolds ||
          std::any_of(slot.keepers.begin(), slot.keepers.end(), [&](const Keeper& keeper) {
-           return keeper.state == KeeperState::kKeeps && (counts(keeper) || planted(Plant::kOwnHintCounts));
+           if (planted(Plant::kOwnHintCounts)) return keeper.state == KeeperState::kKeeps;
+           return keeper.state == KeeperState::kKeeps && counts(keeper);
          });
 }
 

@@ -93,8 +93,9 @@ void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
 void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
                      MessageOutbox& outbox) const {
   const PutRequest::Asked& asked = put.asked();
-  const bool may_count =
+  bool may_count =
       request != 0 && !put.is_answered() && std::get<Replicating>(put.stage()).copies.counts(hint.keeper);
+  if (planted(Plant::kSpareEveryHint)) may_count = false;
   outbox.send(hint.keeper, HintPut{.request = request,
                                    .intended = hint.intended,
                                    .place = hint.keeper == environment_.settings.self ? asked.place : Place(),
@@ -104,7 +105,7 @@ void Puts::send_hint(const PutCopies::Hint& hint, RequestNumber request, const P
                                    .conflict = asked.conflict,
                                    .sync = asked.sync,
                                    .deadline = asked.deadline + kCopyPatience,
-                                   .is_spare = !may_count || planted(Plant::kSpareEveryHint)});
+                                   .is_spare = !may_count});
 }
 
 // Of this record: what else the hint holds by then, the keeper keeps.

@@ -31,6 +31,25 @@ std::optional<Hash128> digest_of_all_pins(const Ring& ring, Partition partition,
   return agreed;
 }
 
+uint64_t pinned_hints_for(NodeId member, const std::map<NodeId, PinReply>& pins) {
+  uint64_t hints = 0;
+  for (const auto& [holder, pin] : pins) {
+    if (const auto held = pin.hints.find(member); held != pin.hints.end()) hints += held->second;
+  }
+  return hints;
+}
+
+// These hints will go to the present owners of their keys.
+uint64_t pinned_hints_for_former_members(const Ring& ring, const std::map<NodeId, PinReply>& pins) {
+  uint64_t hints = 0;
+  for (const auto& [holder, pin] : pins) {
+    for (const auto& [intended, count] : pin.hints) {
+      if (ring.description().find_member(intended) == nullptr) hints += count;
+    }
+  }
+  return hints;
+}
+
 }  // namespace
 
 void CutKeeper::on(const Arrival& arrival, Take take, MessageOutbox& outbox) {
@@ -63,7 +82,9 @@ void CutKeeper::on(NodeId from, PinReply reply, Moment moment, MessageOutbox& ou
     return advance(moment, outbox);
   }
   if (reply.step == PinStep::kRelease) {
-    if (reply.ring_digest != taking_->cut->ring().digest() && !planted(Plant::kMixedEpochs))
+    bool has_other_ring = reply.ring_digest != taking_->cut->ring().digest();
+    if (planted(Plant::kMixedEpochs)) has_other_ring = false;
+    if (has_other_ring)
       return give_up(unavailable("the ring has just changed, and not all members have the same one yet"),
                      outbox);
     taking_->cut->add_pin(from, reply.digests);
@@ -121,16 +142,13 @@ CutReport CutKeeper::report() const {
   }
   Survey& survey = report.survey;
   survey.now_ms = taking.cut->moment_ms();
-  std::map<NodeId, uint64_t> hints;
-  for (const auto& [member, pin] : taking.pins) {
-    for (const auto& [intended, count] : pin.hints) hints[intended] += count;
-  }
   survey.members.clear();
   for (const Member& member : ring.description().members)
     survey.members.push_back(
-        {member.name, taking.pins.contains(member.node), std::exchange(hints[member.node], 0)});
-  // The hints for a former member go to the present owners, so they count as the first member's.
-  for (const auto& [former, count] : hints) survey.members.front().hints_for += count;
+        {member.name, taking.pins.contains(member.node), pinned_hints_for(member.node, taking.pins)});
+  // A survey has no field for the hints of former members. Clients add up `hints_for` of all members, so the
+  // first member carries them.
+  survey.members.front().hints_for += pinned_hints_for_former_members(ring, taking.pins);
   ByteWriter digests(survey.digests);
   for (Partition partition = 0; !ring.description().change && partition < ring.partitions(); ++partition) {
     const std::optional<Hash128> digest = digest_of_all_pins(ring, partition, taking.pins);
@@ -174,9 +192,9 @@ void CutKeeper::on(Arrival arrival, ClientScan scan, MessageOutbox& outbox) {
   scan.exported->all_acknowledged = true;
   // A page that ends at its deadline must still reach the node that has forwarded the request.
   if (arrival.requester.forwarded_by) arrival.deadline -= (arrival.deadline - arrival.now) / 8;
-  const std::shared_ptr<KeptCut>& cut = kept->second.cut;
-  coordinator_.start_scan(arrival, scan,
-                          planted(Plant::kSlotReadTwice) ? std::make_shared<KeptCut>(*cut) : cut, outbox);
+  std::shared_ptr<KeptCut> cut = kept->second.cut;
+  if (planted(Plant::kSlotReadTwice)) cut = std::make_shared<KeptCut>(*cut);
+  coordinator_.start_scan(arrival, scan, cut, outbox);
 }
 
 // The members end their leases by themselves.

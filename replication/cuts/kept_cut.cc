@@ -10,7 +10,8 @@ namespace ringkv {
 void KeptCut::add_pin(NodeId member, const std::map<Partition, Hash128>& digests) {
   std::vector<bool>& copies = copies_[member];
   for (Partition partition = 0; partition < ring_->partitions(); ++partition)
-    copies.push_back(digests.contains(partition) || planted(Plant::kPresentRing));
+    copies.push_back(digests.contains(partition));
+  if (planted(Plant::kPresentRing)) copies.assign(copies.size(), true);
 }
 
 std::vector<NodeId> KeptCut::members() const {
@@ -24,14 +25,17 @@ std::optional<Partition> KeptCut::partition_without_majority() const {
   for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
     std::vector<NodeId> lacking = view_.owners_of(partition);
     const size_t pinned = std::erase_if(lacking, [&](NodeId owner) { return has_copy(owner, partition); });
-    if (pinned <= (planted(Plant::kReadMinority) ? 0 : lacking.size())) return partition;
+    bool has_majority = pinned > lacking.size();
+    if (planted(Plant::kReadMinority)) has_majority = pinned > 0;
+    if (!has_majority) return partition;
   }
   return std::nullopt;
 }
 
 const RingView& KeptCut::view(const RingView& present) {
   view_.set_view(present.cluster_view());
-  return planted(Plant::kPresentRing) ? present : view_;
+  if (planted(Plant::kPresentRing)) return present;
+  return view_;
 }
 
 bool KeptCut::has_copy(NodeId member, Partition partition) const {
@@ -52,7 +56,8 @@ void KeptCut::on_slot_read(std::string key, std::string value) {
 }
 
 void KeptCut::settle(Version& version) const {
-  if (!has_intent(version) || planted(Plant::kIgnoreIntent)) return;
+  if (planted(Plant::kIgnoreIntent)) return;
+  if (!has_intent(version)) return;
   const AtomicAttempt holder = intent_holder(version);
   const auto slot = slots_.find(holder.slot_key());
   if (slot == slots_.end() || !has_committed(slot->second, holder)) return;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "replication/index/entries.h"
 #include "storage/record/storage_key.h"
 
 namespace ringkv {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "base/ring/ring_description.h"
 #include "replication/index/build_state.h"
-#include "replication/index/entries.h"
 #include "replication/protocol/disk_work.h"
 #include "storage/buckets/token_ranges.h"
 

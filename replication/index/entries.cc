@@ -17,7 +17,7 @@ namespace {
 
 void add_value_of(const BucketDescription& bucket, const Version& version, std::vector<ValueFields>& values) {
   if (version.kind == VersionKind::kTombstone || version.expires_at_ms == kMarkerExpiryMs) return;
-  if (version.expires_at_ms != 0 && planted(Plant::kIndexByClock)) return;
+  if (planted(Plant::kIndexByClock) && version.expires_at_ms != 0) return;
   if (version.kind == VersionKind::kValue)
     return values.push_back(ValueFields::of_json(bucket.indexes, version.value));
   // An update such as a new expiry turns a string into a cell, which gets still show as that string.
@@ -55,8 +55,11 @@ std::vector<ValueFields> values_in_record(const BucketDescription& bucket, std::
   const Result<Record> decoded = decode_record(record);
   if (!decoded.ok()) return values;
   for (const Version& version : decoded->versions) {
-    if (!has_intent(version) || !planted(Plant::kIndexIntentOnly)) add_value_of(bucket, version, values);
-    if (has_intent(version) && !planted(Plant::kIndexIgnoresIntent)) {
+    bool may_show_present = true;
+    if (planted(Plant::kIndexIntentOnly)) may_show_present = !has_intent(version);
+    if (may_show_present) add_value_of(bucket, version, values);
+    if (planted(Plant::kIndexIgnoresIntent)) continue;
+    if (has_intent(version)) {
       const std::optional<Version> next =
           settled_version(version, {AtomicStep::Kind::kApply, intent_holder(version)});
       if (next) add_value_of(bucket, *next, values);

@@ -14,7 +14,9 @@ Status correct_entries(Engine& engine, IndexBatch& work, Batch& batch) {
     const Result<Lookup> found = engine.get(Family::kIndexes, suspect.entry, value);
     if (!found.ok()) return found.status();
     const bool is_stored = *found == Lookup::kFound;
-    if (is_stored == due->entries.contains(suspect.entry) && !planted(Plant::kIndexTrustsWorker)) continue;
+    bool is_correct = is_stored == due->entries.contains(suspect.entry);
+    if (planted(Plant::kIndexTrustsWorker)) is_correct = false;
+    if (is_correct) continue;
     ++work.corrections;
     if (is_stored) {
       batch.erase(Family::kIndexes, suspect.entry);
@@ -52,7 +54,9 @@ Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
     renew_entries(*before, after, work, batch);
     for (const IndexDescription& index : bucket.indexes) {
       BuildState& state = work.states.at(index.id);
-      if (!state.has_counted(storage_key) && !planted(Plant::kIndexCountsAhead)) continue;
+      bool is_ahead_of_walk = !state.has_counted(storage_key);
+      if (planted(Plant::kIndexCountsAhead)) is_ahead_of_walk = false;
+      if (is_ahead_of_walk) continue;
       before->take_from(index, storage_key, state.counts);
       after.add_to(index, storage_key, state.counts);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -62,7 +63,8 @@ void IndexBuilds::count_walking() {
 std::optional<uint64_t> IndexBuilds::next_in_turn(Time now) const {
   std::optional<uint64_t> next;
   for (const auto& [index, build] : builds_) {
-    const bool may_start = build.starts_after <= store_.last_committed() || planted(Plant::kIndexCheckEarly);
+    bool may_start = build.starts_after <= store_.last_committed();
+    if (planted(Plant::kIndexCheckEarly)) may_start = true;
     if (!build.state.position || !may_start || now < build.paused_until) continue;
     if (!next || build.last_turn < builds_.at(*next).last_turn) next = index;
   }
@@ -174,7 +176,8 @@ void IndexBuilds::on_batch_closed(const Commit& commit, IndexBatch& batch) {
   };
   if (batch.step) add_states_of(batch.step->bucket);
   for (const auto& [storage_key, change] : batch.changes) add_states_of(bucket_in(storage_key));
-  if (!commit.drops_partition || planted(Plant::kIndexCountsDropped)) return;
+  if (planted(Plant::kIndexCountsDropped)) return;
+  if (!commit.drops_partition) return;
   for (const auto& [index, build] : builds_)
     batch.states.try_emplace(index, build.state).first->second.is_outdated = true;
 }

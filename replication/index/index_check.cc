@@ -115,7 +115,9 @@ void IndexCheck::stop() {
 void IndexCheck::on_batch_closed(Commit& commit) {
   if (builds_.all().empty()) return;
   // No range covers the entries of a partition, so only a walk finds them.
-  if (commit.drops_partition && !planted(Plant::kIndexKeepsDropped)) {
+  bool leaves_stray_entries = commit.drops_partition;
+  if (planted(Plant::kIndexKeepsDropped)) leaves_stray_entries = false;
+  if (leaves_stray_entries) {
     ask_for(CheckWalk::kEntries);
     commit.batch->put(Family::kMeta, kIndexStateKey, encode_check_state(state_));
     awaited_ = commit.number;

@@ -38,9 +38,10 @@ IndexPage::IndexPage(IndexQuestion question, std::vector<IndexReadReply> replies
     : question_(std::move(question)) {
   const ScanBounds& bounds = question_.bounds;
   for (const IndexReadReply& reply : replies) {
-    if (!reply.last.empty() &&
-        (horizon_.empty() || bounds.precedes(reply.last, horizon_) != planted(Plant::kIndexPastHorizon)))
-      horizon_ = reply.last;
+    if (reply.last.empty()) continue;
+    bool ends_sooner = bounds.precedes(reply.last, horizon_);
+    if (planted(Plant::kIndexPastHorizon)) ends_sooner = !ends_sooner;
+    if (horizon_.empty() || ends_sooner) horizon_ = reply.last;
   }
   for (IndexReadReply& reply : replies) {
     for (IndexReadReply::Entry& entry : reply.entries) {
@@ -63,7 +64,8 @@ void IndexPage::pass_answered() {
     const auto get = gets_.find(candidates_[passed_].key());
     if (get == gets_.end()) return;
     const Status status = get->second.value_or(Status());
-    if (status.ok() || planted(Plant::kIndexSkipsFailedGet)) continue;
+    if (planted(Plant::kIndexSkipsFailedGet)) continue;
+    if (status.ok()) continue;
     failure_ = status;
     return;
   }

@@ -1,6 +1,5 @@
 #include "replication/index/index_reader.h"
 
-#include <algorithm>
 #include <optional>
 #include <span>
 #include <utility>
@@ -42,12 +41,15 @@ void IndexReader::on_added(std::vector<std::string> entries) {
 
 Status IndexReader::check_may_answer(uint64_t index) {
   if (parts_.check.find(index) == nullptr) return unavailable("has no such index");
-  if (!parts_.check.is_ready(index) && !planted(Plant::kIndexCountsUnready))
+  bool is_building = !parts_.check.is_ready(index);
+  if (planted(Plant::kIndexCountsUnready)) is_building = false;
+  if (is_building)
     return unavailable("is still building the index (see `kvctl index list`)")
         .with_reason(StatusReason::kIndexBuilding);
   if (!served_) served_ = std::make_shared<const std::vector<bool>>(partitions_served(parts_.view));
   const BatchNumber committed = parts_.store.last_committed();
-  if (parts_.wholeness.is_all_readable(committed) || planted(Plant::kIndexCountsIncomplete)) return {};
+  if (planted(Plant::kIndexCountsIncomplete)) return {};
+  if (parts_.wholeness.is_all_readable(committed)) return {};
   for (const Partition partition : parts_.wholeness.unreadable_partitions(committed)) {
     if ((*served_)[partition])
       return unavailable("is still catching up and serves no reads yet (see `kvctl transfers`)");
@@ -81,9 +83,9 @@ void IndexReader::on(NodeId from, IndexRead read, Moment /*moment*/, MessageOutb
 // entry. The reply therefore also names the entries that were added meanwhile.
 Status IndexReader::end_read(EmptyRanges::Ticket ticket, EntrySlice& slice, Status status) {
   const ScanBounds& bounds = slice.read.bounds;
-  const bool has_skipped =
-      slice.parts.size() != 1 || slice.parts.front() != EntryRange{bounds.lower, bounds.upper};
-  if (status.ok() && has_skipped && !planted(Plant::kMoveIntoGap)) {
+  bool has_skipped = slice.parts.size() != 1 || slice.parts.front() != EntryRange{bounds.lower, bounds.upper};
+  if (planted(Plant::kMoveIntoGap)) has_skipped = false;
+  if (status.ok() && has_skipped) {
     std::optional<std::vector<std::string_view>> late = empty_.added_since(ticket);
     if (late) {
       const std::span<const std::string> under_way = parts_.check.added_under_way();
@@ -101,8 +103,9 @@ Status IndexReader::end_read(EmptyRanges::Ticket ticket, EntrySlice& slice, Stat
 void IndexReader::on_slice(NodeId to, EntrySlice& slice, Status status, Time now, MessageOutbox& outbox) {
   --reads_;
   // Under a later ring, the entries may have been dropped before the worker came to them.
-  if (status.ok() && slice.served != served_ && !planted(Plant::kIndexAnyEpoch))
-    status = {StatusCode::kStaleEpoch, "has got another ring meanwhile"};
+  bool has_other_ring = slice.served != served_;
+  if (planted(Plant::kIndexAnyEpoch)) has_other_ring = false;
+  if (status.ok() && has_other_ring) status = {StatusCode::kStaleEpoch, "has got another ring meanwhile"};
   if (status.ok()) status = check_may_answer(slice.read.index);
   if (!status.ok())
     return outbox.send(to, IndexReadReply{slice.read.request, parts_.view.self(), std::move(status)});

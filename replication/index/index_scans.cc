@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
+#include "replication/coordinator/reads/scan_lookup.h"
 #include "replication/coordinator/reads/scan_owners.h"
 
 namespace ringkv {
@@ -161,9 +162,10 @@ void IndexScans::get_next_keys(Table::iterator at, Moment moment, MessageOutbox&
   scan.places = std::min(free_places, std::max(weight / kBytesOfOnePlace, kPlacesOfPage) - kPlacesOfPage);
   scan.round_began_at = moment.now;
   if (scan.places > 0) admission_->take_places(scan.places);
-  const uint32_t r = planted(Plant::kIndexOneReplica) && !scan.question.bucket->is_consistent() ? 1 : 0;
+  uint32_t r = 0;  // The bucket's default applies.
+  if (planted(Plant::kIndexOneReplica) && !scan.question.bucket->is_consistent()) r = 1;
   for (size_t i = 0; i < keys.size(); ++i) {
-    const Requester requester{.connection = i, .request = at->first, .door = kDataPlaneDoor};
+    const Requester requester = requester_of({.scan = at->first, .position = i});
     coordinator_.on(
         {requester, scan.round_deadline(), moment.now, moment.wall_now},
         ClientGet{
@@ -173,11 +175,12 @@ void IndexScans::get_next_keys(Table::iterator at, Moment moment, MessageOutbox&
 }
 
 bool IndexScans::take(ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
-  const auto at = scans_.find(answer.requester.request);
+  const ScanLookup lookup = lookup_of(answer.requester);
+  const auto at = scans_.find(lookup.scan);
   if (at == scans_.end()) return false;
   std::optional<IndexPage>& page = at->second.page;
   if (!page) return true;
-  page->on_get(answer.requester.connection, std::move(answer.reply));
+  page->on_get(lookup.position, std::move(answer.reply));
   if (!page->awaits_gets()) place_fetched(at, moment, outbox);
   return true;
 }

@@ -100,10 +100,11 @@ ValueFields ValueFields::of_json(std::span<const IndexDescription> indexes, std:
 
 ValueFields ValueFields::of_typed(std::span<const IndexDescription> indexes, ValueType type,
                                   const std::vector<ValueEntry>& entries, bool is_consistent) {
+  if (planted(Plant::kIndexMergedHash)) is_consistent = true;
   ValueFields value(indexes);
   if (type != ValueType::kHash) {
     value.fault_ = "its value is neither a JSON object nor a hash";
-  } else if (!is_consistent && !planted(Plant::kIndexMergedHash)) {
+  } else if (!is_consistent) {
     value.fault_ = "its value is a hash, and only consistent buckets index hashes";
   }
   for (const ValueEntry& entry : entries) {

@@ -40,8 +40,9 @@ Result<RequestScope> scope_of(const RingView& view, const BucketDescription& buc
 }
 
 RequestScope scope_of_read_for_write(const RingView& view, RequestScope of_write) {
-  if (!planted(Plant::kRetryOtherScope) || view.ring().sites().size() == 1) return of_write;
-  return {of_write.is_local() ? kNoSite : view.own_site(), false};
+  if (planted(Plant::kRetryOtherScope) && view.ring().sites().size() != 1)
+    return {of_write.is_local() ? kNoSite : view.own_site(), false};
+  return of_write;
 }
 
 // A write that only a leaving site has acknowledged could come after the others have taken its data over. One
@@ -50,7 +51,8 @@ Status check_site_serves(const RingView& view, RequestScope scope) {
   if (!scope.is_local()) return {};
   const Ring::Site* site = view.ring().find_site(scope.site);
   if (site == nullptr) return unavailable("the request's site has left the cluster");
-  if (site->serves() || planted(Plant::kServeJoiningSite)) return {};
+  if (planted(Plant::kServeJoiningSite)) return {};
+  if (site->serves()) return {};
   return unavailable(cat("site ", site->name, " serves no local requests while it ",
                          site->present_copies == 0 ? "joins" : "leaves",
                          "; `kvctl plan show` shows the progress, and global requests are served"));

@@ -133,9 +133,13 @@ std::vector<Partition> RingView::shared_with(NodeId other) const {
 std::vector<NodeId> RingView::stand_ins(Partition partition, SiteNumber site) const {
   const RingDescription& ring = ring_->description();
   std::vector<NodeId> found;
-  if (ring.first_site == site || planted(Plant::kFarFallback)) add_stand_ins(ring.owners, partition, found);
+  const auto is_wanted = [site](SiteNumber number) {
+    if (planted(Plant::kFarFallback)) return true;
+    return number == site;
+  };
+  if (is_wanted(ring.first_site)) add_stand_ins(ring.owners, partition, found);
   for (const SiteTable& table : ring.other_sites) {
-    if (table.number == site || planted(Plant::kFarFallback)) add_stand_ins(table.owners, partition, found);
+    if (is_wanted(table.number)) add_stand_ins(table.owners, partition, found);
   }
   return found;
 }
@@ -224,8 +228,8 @@ uint32_t RingView::partitions_short_of_owners() const {
     return std::count_if(nodes.begin(), nodes.end(), [this](NodeId node) { return is_reachable(node); });
   };
   const auto sites_suffice = [this](std::span<const uint16_t> list, LocalQuorums quorums) {
-    return planted(Plant::kAutoRemoveSite) ||
-           each_site_has_its_count(*ring_, list, quorums, [this](NodeId node) { return is_reachable(node); });
+    if (planted(Plant::kAutoRemoveSite)) return true;
+    return each_site_has_its_count(*ring_, list, quorums, [this](NodeId node) { return is_reachable(node); });
   };
   uint32_t count = 0;
   for (Partition partition = 0; partition < ring_->partitions(); ++partition) {

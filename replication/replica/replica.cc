@@ -110,11 +110,12 @@ void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
                              .key = std::move(entry.key),
                              .record = std::move(entry.record),
                              .conflict = entry.conflict,
-                             .source = planted(Plant::kSliceKeepsVotes) ? Source::kPut : Source::kAntiEntropy,
+                             .source = Source::kAntiEntropy,
                              .sync = false,
                              .deadline = slice.deadline,
                              .floor = std::move(entry.floor)});
     std::get<Merge>(change).in_slice = true;
+    if (planted(Plant::kSliceKeepsVotes)) std::get<Merge>(change).put.source = Source::kPut;
     take_merge(std::move(change), moment, outbox);
   }
 }
@@ -126,7 +127,9 @@ void Replica::end_in_slice(const Merge& merge, Status status, MessageOutbox& out
   SliceUnderWay& slice = at->second;
   if (slice.status.ok()) slice.status = std::move(status);
   --slice.merges_left;
-  if (slice.merges_left == 0 || planted(Plant::kSliceAckedEarly))
+  bool may_acknowledge = slice.merges_left == 0;
+  if (planted(Plant::kSliceAckedEarly)) may_acknowledge = true;
+  if (may_acknowledge)
     answer(settings_.self, store_.last_staged(), ReplicaPutAck{at->first, settings_.self, slice.status, {}},
            outbox);
   if (slice.merges_left == 0) slices_.erase(at);
@@ -245,9 +248,9 @@ Result<Replica::Step> Replica::try_to_apply(StampPut& put, const Attempt& attemp
     return Step::kDone;
   }
   // An update that came after the put's read holds the whole old value, which would survive as a sibling.
-  if (newest.typed && put.on_typed == OnTyped::kReplaceAll && put.context &&
-      !planted(Plant::kKeepUnseenTyped))
-    put.seen = *std::exchange(put.context, std::nullopt);
+  bool replaces_unseen = newest.typed && put.on_typed == OnTyped::kReplaceAll && put.context;
+  if (planted(Plant::kKeepUnseenTyped)) replaces_unseen = false;
+  if (replaces_unseen) put.seen = *std::exchange(put.context, std::nullopt);
   // A stamp with a context covers the whole floor, and so would replace a lost version that its writer has
   // never seen. A blind put would have replaced that version anyway.
   if (put.context && ring_->description().members.size() > 1 && is_absence_unchecked(put.place, newest))
@@ -270,7 +273,9 @@ Result<Replica::Step> Replica::try_to_apply(Merge& merge, const Attempt& attempt
   const Place& place = attempt.place;
   if (attempt.moment.now >= merge.put.deadline) return timed_out(merge.put.key, "written");
   // The sender may not know of the drop yet. It gets an acknowledgement, so that it doesn't try again.
-  if (is_of_dropped_bucket(place) && !planted(Plant::kStoreDroppedRecords)) {
+  bool is_dropped = is_of_dropped_bucket(place);
+  if (planted(Plant::kStoreDroppedRecords)) is_dropped = false;
+  if (is_dropped) {
     refuse(merge, {}, attempt.outbox);
     return Step::kDone;
   }
@@ -464,7 +469,8 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
     const bool enlarges =
         content_bytes(put.key, after) > newest.content_bytes &&
         (!compares_values || visible_bytes(put.key, after, wall_now / 1000) > visible_before);
-    if (enlarges || planted(Plant::kFullBucketRefusesAll)) fits = room;
+    if (enlarges) fits = room;
+    if (planted(Plant::kFullBucketRefusesAll)) fits = room;
   }
   if (!fits.ok()) return refuse(put, std::move(fits), outbox);
 
@@ -599,7 +605,9 @@ void Replica::stage(const Merge& merge, EncodedRecord record, const RecordHead& 
 void Replica::apply(const EraseRecord& erase, const RecordHead& newest, const Record* held,
                     WallMicros wall_now, MessageOutbox& outbox) {
   if (newest.absent()) return;
-  if (!is_under_floor(erase.place.partition, newest) && !planted(Plant::kPurgeAboveFloor)) return;
+  bool is_above_floor = !is_under_floor(erase.place.partition, newest);
+  if (planted(Plant::kPurgeAboveFloor)) is_above_floor = false;
+  if (is_above_floor) return;
   const uint64_t expired_before_ms = (wall_now - std::min(wall_now, kSkewBoundMicros)) / 1000;
   if (held != nullptr && held->has_live_value(expired_before_ms)) return;
   // The proposer retires these, because an erased one would let a lower ballot return.

@@ -93,7 +93,8 @@ void Replica::on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& ou
   if (refusal.ok() && moment.now >= asked.deadline) {
     refusal = unavailable(cat("key ", display_key(asked.key), ": timed out before it was read"));
   }
-  const bool is_whole = wholeness_.is_whole(asked.place.partition) || planted(Plant::kReadUnwhole);
+  bool is_whole = wholeness_.is_whole(asked.place.partition);
+  if (planted(Plant::kReadUnwhole)) is_whole = true;
   if (refusal.ok() && !is_whole && !asked.inspect) refusal = not_whole();
   if (refusal.ok() && reads_.size() + gets_waiting_.size() >= settings_.reads_max) {
     refusal = overloaded(cat(reads_.size() + gets_waiting_.size(), " reads wait for the disk"));
@@ -170,7 +171,9 @@ SumLeaf Replica::leaf_check_for(const Get& get) const {
 void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
   const BatchNumber batch = store_.being_written(asked.place);
-  if (batch != 0 && !planted(Plant::kReadUncommitted)) {
+  bool awaits_commit = batch != 0;
+  if (planted(Plant::kReadUncommitted)) awaits_commit = false;
+  if (awaits_commit) {
     gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::nullopt});
     return;
   }
@@ -221,9 +224,9 @@ void Replica::answer(const Get& get, const Status& status, std::string_view byte
   ReplicaGetReply reply;
   if (read.ok()) {
     reply = std::move(*read);
-    reply.mark = planted(Plant::kMarkAfterRead)
-                     ? store_.floors().floor(get.get.place.partition).highest_mark()
-                     : get.mark;
+    reply.mark = get.mark;
+    if (planted(Plant::kMarkAfterRead))
+      reply.mark = store_.floors().floor(get.get.place.partition).highest_mark();
     store_.restore(reply.record.context, reply.mark);
   } else if (read.status().code() == StatusCode::kCorruption) {
     reply.status = corruption(cat("key ", display_key(get.get.key), ": ", read.status().message()));

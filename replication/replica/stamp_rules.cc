@@ -25,10 +25,11 @@ void drop_unknown_marks(StampPut& put, const RetiredBoots& retired) {
   claimed.read_marks_by(&retired);
   const uint64_t number = claimed.has_marks() ? claimed.entries().front().counter : 0;
   put.had_unknown_mark = claimed.drop_unknown_marks();
-  if (!put.had_unknown_mark || !planted(Plant::kMarkByNumber)) return;
-  Mark own = retired.head();
-  while (own.number > number) own = retired.before(own);
-  claimed.add_mark(own);
+  if (planted(Plant::kMarkByNumber) && put.had_unknown_mark) {
+    Mark own = retired.head();
+    while (own.number > number) own = retired.before(own);
+    claimed.add_mark(own);
+  }
 }
 
 // Contexts aren't secret, and one that claims the end of time would stop this store's time for good. But an

@@ -31,20 +31,22 @@ Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const Recor
   const RetiredBoots& retired = store.retired();
   const Mark mark = store.floors().floor(put.place.partition).highest_mark();
   // A batch is appended only when every owner has closed the one before.
-  Mark foldable = planted(Plant::kFoldEarly) ? mark : retired.before(mark);
+  Mark foldable = retired.before(mark);
+  if (planted(Plant::kFoldEarly)) foldable = mark;
   if (planted(Plant::kFoldUnclosed)) foldable = retired.head();
   // stamped_record() gives the version this dot and this time.
-  const UpdateMoment moment{.dot = {store.actor(), store.counter() + 1},
-                            .time = next_time(wall_now, current.context, nullptr,
-                                              {.vector = {}, .highest_time = store.highest_time()}),
-                            .now_ms = wall_now / 1000,
-                            .doubt_ms = asked.doubt_ms,
-                            .bucket_ttl_ms = asked.bucket_ttl_ms,
-                            .conflict = put.conflict,
-                            .retired = &retired,
-                            .mark = planted(Plant::kSetMarkFromList) ? retired.head() : mark,
-                            .foldable = foldable,
-                            .programs = asked.programs};
+  UpdateMoment moment{.dot = {store.actor(), store.counter() + 1},
+                      .time = next_time(wall_now, current.context, nullptr,
+                                        {.vector = {}, .highest_time = store.highest_time()}),
+                      .now_ms = wall_now / 1000,
+                      .doubt_ms = asked.doubt_ms,
+                      .bucket_ttl_ms = asked.bucket_ttl_ms,
+                      .conflict = put.conflict,
+                      .retired = &retired,
+                      .mark = mark,
+                      .foldable = foldable,
+                      .programs = asked.programs};
+  if (planted(Plant::kSetMarkFromList)) moment.mark = retired.head();
   Result<AppliedUpdate> applied = apply_update(asked.update, current, moment);
   if (!applied.ok()) {
     const Status& why = applied.status();
@@ -66,7 +68,8 @@ std::optional<Record> record_to_confirm(const StampUpdate& update, Record curren
   const auto same_dot = [](const Version& a, const Version& b) { return a.dot == b.dot; };
   const bool is_as_read =
       std::equal(read.begin(), read.end(), current.versions.begin(), current.versions.end(), same_dot);
-  if ((is_as_read && update.confirmed) || planted(Plant::kAnswerUnconfirmedUpdate)) return std::nullopt;
+  if (planted(Plant::kAnswerUnconfirmedUpdate)) return std::nullopt;
+  if (is_as_read && update.confirmed) return std::nullopt;
   // Without versions, the context is little more than this node's floor, which the others need not store.
   if (current.versions.empty()) current.context = update.read.context;
   if (current.context.vector.empty()) return std::nullopt;

@@ -33,7 +33,8 @@ bool suffice(const std::map<NodeId, bool>& sources, const Ring& ring, std::span<
 // A local write may not have left the site yet.
 bool suffice_in_site(const std::map<NodeId, bool>& sources, const Ring& ring, std::span<const uint16_t> list,
                      SiteNumber site) {
-  if (!ring.has_scopes() || planted(Plant::kWholeFromFar)) return true;
+  if (planted(Plant::kWholeFromFar)) return true;
+  if (!ring.has_scopes()) return true;
   const auto unheard = std::count_if(list.begin(), list.end(), [&](uint16_t position) {
     const Member& owner = ring.member(position);
     return ring.site_of(position) == site && !owner.lost && !sources.contains(owner.node);

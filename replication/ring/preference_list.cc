@@ -10,9 +10,8 @@ namespace ringkv {
 
 std::vector<uint32_t> number_hosts(const std::vector<const Member*>& members) {
   const auto has_label = [](const Member* member) { return !member->host.empty(); };
-  if (std::none_of(members.begin(), members.end(), has_label) || planted(Plant::kIgnoreHost) ||
-      planted(Plant::kIgnoreRack))
-    return {};
+  if (planted(Plant::kIgnoreHost) || planted(Plant::kIgnoreRack)) return {};
+  if (std::none_of(members.begin(), members.end(), has_label)) return {};
   std::vector<std::string> hosts;
   hosts.reserve(members.size());
   for (const Member* member : members) hosts.push_back(member->rack + '/' + member->host_name());
@@ -24,7 +23,8 @@ std::vector<uint16_t> preference_lists(const OwnerTable& owners, const std::vect
   std::vector<std::string_view> racks;
   std::vector<const Member*> all;
   for (const Member& member : members) {
-    racks.push_back(planted(Plant::kIgnoreRack) ? member.name : member.rack);
+    racks.push_back(member.rack);
+    if (planted(Plant::kIgnoreRack)) racks.back() = member.name;
     all.push_back(&member);
   }
   std::vector<bool> on_ring(members.size(), false);

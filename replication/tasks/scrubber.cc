@@ -210,8 +210,8 @@ void Scrubber::fail_all(const Status& why, Time /*now*/, MessageOutbox& outbox) 
 std::vector<TaskProgress> Scrubber::describe() const {
   const auto newest = std::find_if(runs_.rbegin(), runs_.rend(),
                                    [](const Run& run) { return !run.is_abandoned && !run.has_read_all; });
-  if (newest == runs_.rend() && !is_periodic_) return {};
   const bool is_asked = newest != runs_.rend();
+  if (!is_asked && !is_periodic_) return {};
   const uint64_t done = is_asked ? newest->report.partitions : periodic_done_;
   return {{.kind = "scrub",
            .subject = is_asked ? "" : "periodic",

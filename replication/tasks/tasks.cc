@@ -29,7 +29,8 @@ void Tasks::pay_for_work(Time now) {
 }
 
 bool Tasks::can_pause(const Task& task) {
-  return task.urgency() == Task::Urgency::kCanWait || planted(Plant::kPauseHoldsAll);
+  if (planted(Plant::kPauseHoldsAll)) return true;
+  return task.urgency() == Task::Urgency::kCanWait;
 }
 
 Time Tasks::due_at(const Task& task) const {

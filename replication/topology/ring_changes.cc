@@ -43,8 +43,8 @@ Status check_enough_stay(const RingDescription& ring, const std::vector<std::str
     std::erase_if(left, [&](uint16_t owner) {
       return std::find(leaving.begin(), leaving.end(), ring.members[owner].name) != leaving.end();
     });
-    if (left.size() >= table.replicas || (planted(Plant::kAutoRemoveSite) && !ring.other_sites.empty()))
-      continue;
+    if (left.size() >= table.replicas) continue;
+    if (planted(Plant::kAutoRemoveSite) && !ring.other_sites.empty()) continue;
     return forbidden(cat("no node is removed automatically: only ", left.size(),
                          " members would be left for ", table.replicas, " copies of a key",
                          ring.other_sites.empty() ? "" : " in site " + site_name(table, ring.members)));

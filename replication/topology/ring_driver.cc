@@ -87,8 +87,8 @@ bool RingDriver::all_have_switched(const RingView& view, const StateOf& state_of
            const std::vector<NodeId>& owners = moving.first;
            const auto switched = std::count_if(owners.begin(), owners.end(), has_switched);
            if (static_cast<uint32_t>(switched) < view.holders_for_confirmation(owners)) return false;
-           return planted(Plant::kFinishGlobally) ||
-                  each_site_has_its_count(view.ring(), view.ring().preference_list(moving.second),
+           if (planted(Plant::kFinishGlobally)) return true;
+           return each_site_has_its_count(view.ring(), view.ring().preference_list(moving.second),
                                           LocalQuorums::kReads, has_switched);
          });
 }
@@ -137,8 +137,10 @@ bool RingDriver::is_of_now(const RingView& view, const Member& member, const Pee
 
 bool RingDriver::has_left(const RingView& view, const Member& member, const PeerState* state) {
   if (member.status != MemberStatus::kLeaving || !is_of_now(view, member, state)) return false;
-  const bool has_hints = state->hints > 0 && !planted(Plant::kLeaveWithHints);
-  const bool has_untaken = state->former_untaken > 0 && !planted(Plant::kLeaveUntaken);
+  bool has_hints = state->hints > 0;
+  if (planted(Plant::kLeaveWithHints)) has_hints = false;
+  bool has_untaken = state->former_untaken > 0;
+  if (planted(Plant::kLeaveUntaken)) has_untaken = false;
   return !has_hints && !has_untaken;
 }
 

@@ -48,7 +48,8 @@ Status bucket_exists(const BucketDescription& present, const BucketInfo& wanted)
 
 // The id depends on the epoch, so an index never meets the entries of a dropped one.
 uint64_t new_index_id(const RingDescription& ring, const BucketDescription& bucket, std::string_view name) {
-  const std::string moment = planted(Plant::kReuseIndexId) ? "" : cat(ring.lineage, " ", ring.epoch);
+  std::string moment = cat(ring.lineage, " ", ring.epoch);
+  if (planted(Plant::kReuseIndexId)) moment.clear();
   return token_of(sha1_of(cat(moment, " ", bucket.name, " ", name))) >> 1;
 }
 
@@ -103,16 +104,16 @@ Result<RingDescription> with_new_bucket(RingDescription ring, const BucketInfo& 
   if (Status status = check_quorums(ring, conflict, is_local, bucket.r, bucket.w); !status.ok())
     return status;
   if (Status status = check_ttl(bucket.ttl_ms); !status.ok()) return status;
-  const BucketDescription made{
-      .name = bucket.name,
-      .conflict = conflict,
-      .read_quorum = bucket.r,
-      .write_quorum = bucket.w,
-      .ttl_ms = bucket.ttl_ms,
-      .generation = ring.last_drop_epoch == 0 || planted(Plant::kReuseDroppedBucket) ? 0 : ring.epoch + 1,
-      .separator = separator_from(bucket.separator),
-      .is_local = is_local,
-      .max_bytes = bucket.max_bytes};
+  BucketDescription made{.name = bucket.name,
+                         .conflict = conflict,
+                         .read_quorum = bucket.r,
+                         .write_quorum = bucket.w,
+                         .ttl_ms = bucket.ttl_ms,
+                         .generation = ring.last_drop_epoch == 0 ? 0 : ring.epoch + 1,
+                         .separator = separator_from(bucket.separator),
+                         .is_local = is_local,
+                         .max_bytes = bucket.max_bytes};
+  if (planted(Plant::kReuseDroppedBucket)) made.generation = 0;
   std::erase(ring.dropped_names, made.name);
   const auto behind = std::find_if(ring.buckets.begin(), ring.buckets.end(),
                                    [&](const BucketDescription& other) { return made.name < other.name; });
@@ -230,7 +231,8 @@ Result<RingDescription> with_joiners(RingDescription ring, const std::vector<Mem
     if (Status status = check_may_join(ring, joiner); !status.ok()) return status;
     if (ring.find_member(joiner.name) != nullptr) continue;
     std::erase_if(ring.waiting, [&](const Member& one) { return one.name == joiner.name; });
-    joiner.voter = planted(Plant::kVotesForAllJoiners);
+    joiner.voter = false;
+    if (planted(Plant::kVotesForAllJoiners)) joiner.voter = true;
     insert_in_order(ring.members, joiner);
   }
   return with_members_placed(std::move(ring), placement);

@@ -20,8 +20,8 @@ Status check_all_have(const RingDescription& ring, const std::string& feature,
     const Features* features = features_of(member);
     if (features == nullptr) {
       silent.push_back(member);
-    } else if (!features->contains(feature) && !planted(Plant::kUseFeatureEarly)) {
-      lacking.push_back(member);
+    } else if (!features->contains(feature)) {
+      if (!planted(Plant::kUseFeatureEarly)) lacking.push_back(member);
     }
   }
   if (!lacking.empty())

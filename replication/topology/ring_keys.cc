@@ -55,7 +55,8 @@ Status check_certificate_is_newer(const RingDescription& ring, const Applicant& 
       std::any_of(security.keys.begin(), security.keys.end(), [&](const NodeKey& key) {
         return ring.find_member(key.name) != nullptr && is_barred_by(key.name, key.latest_start_ms);
       });
-  if (!is_barred || planted(Plant::kReadmitOldCertificate)) return {};
+  if (planted(Plant::kReadmitOldCertificate)) return {};
+  if (!is_barred) return {};
   return forbidden(
       cat("the name ", applicant.name,
           " has been used in this cluster, so it needs a certificate that starts later than the one "

@@ -122,7 +122,8 @@ void Subscriptions::settle(const WatchTopic& topic, Subscription& subscription, 
   }
   subscription.acks.reset();
   set_due(topic, subscription, now + pause);
-  if (!std::exchange(subscription.is_settled, true) && planted(Plant::kReadBeforeSubscribe)) return;
+  const bool was_settled = std::exchange(subscription.is_settled, true);
+  if (planted(Plant::kReadBeforeSubscribe) && !was_settled) return;
   stale.insert(stale.end(), subscription.readers.begin(), subscription.readers.end());
 }
 

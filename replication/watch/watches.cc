@@ -225,7 +225,8 @@ Status Watches::subscribe(Number number, Query& query, Time now, MessageOutbox& 
   if (planted(Plant::kReadBeforeSubscribe) && !query.has_read) return {};
   query.topic = *topic;
   query.stored_bucket = *std::move(stored);
-  query.is_stale = !planted(Plant::kReadBeforeSubscribe);
+  query.is_stale = true;
+  if (planted(Plant::kReadBeforeSubscribe)) query.is_stale = false;
   subscriptions_.add(*topic, query.stored_bucket, number, now, outbox);
   return {};
 }

@@ -98,7 +98,8 @@ Result<std::optional<ExportedKey>> exported_key(const StorageKeyParts& parts, Re
 // left of a record whose values expire one by one.
 Result<std::optional<ExportedKey>> fingerprinted_key(const StorageKeyParts& parts, Record record,
                                                      std::optional<Hash128> stored, uint64_t now_ms) {
-  const bool is_stable = expires_all_at_once(record) || planted(Plant::kFingerprintOfExpiringSibling);
+  bool is_stable = expires_all_at_once(record);
+  if (planted(Plant::kFingerprintOfExpiringSibling)) is_stable = true;
   const uint64_t fingerprint = stored && is_stable ? stored->low : kNoFingerprint;
   keep_live(record, now_ms);
   if (record.versions.empty()) return std::optional<ExportedKey>();

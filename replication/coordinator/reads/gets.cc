@@ -16,7 +16,8 @@ constexpr size_t kOthersExplained = 64;  // asked for hints
 // The gets of clients, as opposed to the reads that serve a write or must see one.
 bool is_plain_get(const GetRequest::Question& question) {
   if (const auto* client = question.as<ForClient>()) return !client->wants_confirmation;
-  return question.as<ForUpdate>() != nullptr && planted(Plant::kUpdateFromNearest);
+  if (planted(Plant::kUpdateFromNearest)) return question.as<ForUpdate>() != nullptr;
+  return false;
 }
 
 // The number of owners that include one of every quorum of this size, and one of every majority. A quorum of
@@ -80,21 +81,20 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
   if (!read_quorum.ok()) return read_quorum.status();
   plan.read_quorum = *read_quorum;
   if (question.is_for_watch()) plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
-  const bool is_below_majority =
-      plan.read_quorum < majority_of(owners) || (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1);
+  bool is_below_majority = plan.read_quorum < majority_of(owners);
+  if (planted(Plant::kEarlyByBucket) && bucket->read_quorum == 1) is_below_majority = true;
   if (is_below_majority && is_plain_get(question)) {
     plan.compared_afterwards = owners_to_compare(scope, *bucket, owners);
   } else {
-    plan.holders = planted(Plant::kConfirmByEveryBucket)
-                       ? view.holders_for_confirmation(owners)
-                       : holders_to_confirm(question, scope, *bucket, owners);
+    plan.holders = holders_to_confirm(question, scope, *bucket, owners);
+    if (planted(Plant::kConfirmByEveryBucket)) plan.holders = view.holders_for_confirmation(owners);
   }
   if (const auto* retried = question.as<ForRetriedPut>()) {
     const Result<uint32_t> write_quorum = quorum_for("w", retried->w, scope.default_w(*bucket), owners);
     plan.read_quorum = std::max(plan.read_quorum, majority_of(owners));
     plan.holders = std::max(plan.holders, write_quorum.ok() ? *write_quorum : owners);
   }
-  if (question.is_for_watch() && planted(Plant::kEventFromOneCopy)) plan.read_quorum = plan.holders = 1;
+  if (planted(Plant::kEventFromOneCopy) && question.is_for_watch()) plan.read_quorum = plan.holders = 1;
   if (planted(Plant::kConfirmInOtherSite)) plan.owners = view.owners_of(question.place.partition);
   if (question.is_hot() && environment_.settings.spread_gets) put_loaded_last(plan.owners, now);
   if (plan.compared_afterwards == 0) plan_other_list(question, scope, *bucket, plan);
@@ -124,7 +124,8 @@ void Gets::put_catching_up_last(GetRequest::Plan& plan, bool includes_self) cons
            std::find(behind.begin(), behind.end(), owner) == behind.end();
   };
   const auto preferred = std::count_if(plan.owners.begin(), plan.owners.end(), is_preferred);
-  if (preferred >= std::max(plan.read_quorum, plan.holders) && !planted(Plant::kReadCatchingUpOwner))
+  if (planted(Plant::kReadCatchingUpOwner)) return;
+  if (preferred >= std::max(plan.read_quorum, plan.holders))
     std::stable_partition(plan.owners.begin(), plan.owners.end(), is_preferred);
 }
 
@@ -253,7 +254,8 @@ void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
 
 void Gets::answer_early(RequestNumber request, GetRequest& get, Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  const bool confirmed = planted(Plant::kConfirmNearestCopy);
+  bool confirmed = false;
+  if (planted(Plant::kConfirmNearestCopy)) confirmed = true;
   answer(get, get_reply(get, view, confirmed, milliseconds(moment.wall_now)), moment.now, outbox);
   if (!may_compare(get)) {
     repair(get, request, get.next_repairs(view), outbox);
@@ -267,9 +269,9 @@ void Gets::answer_early(RequestNumber request, GetRequest& get, Moment moment, M
 
 // Comparisons must not take the memory that the requests of clients need.
 bool Gets::may_compare(const GetRequest& get) const {
+  if (planted(Plant::kSkipLateRepair)) return false;
   return compared_keys_.size() < kComparisonsMax && !compared_keys_.contains(get.question().place.identity) &&
-         environment_.held_bytes - get.held_bytes() < environment_.settings.bounds.held_bytes_max / 8 &&
-         !planted(Plant::kSkipLateRepair);
+         environment_.held_bytes - get.held_bytes() < environment_.settings.bounds.held_bytes_max / 8;
 }
 
 // True when it was answered.

@@ -50,7 +50,8 @@ ScanOwners scan_owners(const RingView& view, Partition partition, const ScanDema
 
   ScanOwners owners{.chosen = {}, .needed = quorum_among(in_scope, scope.default_r(bucket))};
   if (demand.needs_majority) owners.needed = std::max(owners.needed, majority_of(in_scope));
-  const bool wants_all = demand.all_acknowledged && !planted(Plant::kExportFromTooFew);
+  bool wants_all = demand.all_acknowledged;
+  if (planted(Plant::kExportFromTooFew)) wants_all = false;
   // Any N - w + 1 owners include one of the w that have acknowledged a write.
   const uint32_t wanted =
       wants_all ? std::max(owners.needed, in_scope - quorum_among(in_scope, scope.default_w(bucket)) + 1)
@@ -63,8 +64,8 @@ ScanOwners scan_owners(const RingView& view, Partition partition, const ScanDema
     owners.shortfall = cat("partition ", partition, " was read from ", owners.chosen.size(), " owners, and ",
                            wanted, " are needed to see every acknowledged write");
   }
-  if (view.ring().has_scopes() && !planted(Plant::kBackUpOneSite))
-    add_site_counts(view, partition, usable, owners);
+  if (planted(Plant::kBackUpOneSite)) return owners;
+  if (view.ring().has_scopes()) add_site_counts(view, partition, usable, owners);
   return owners;
 }
 

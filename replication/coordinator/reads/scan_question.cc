@@ -170,15 +170,17 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
 ScanRequest::Question slot_question(const ScanRequest::Question& exported, std::string_view slot,
                                     const RingView& view) {
   const Place place = view.place(kSlotBucket, slot);
-  return {.bucket = std::string(kSlotBucket),
-          .limit = 1,
-          .values = true,
-          .conflict = Conflict::kLastWriterWins,
-          .deadline = exported.deadline,
-          .retired = exported.retired,
-          .group = place.token,
-          .bounds = {place.storage_key, place.storage_key + '\0'},
-          .cut = planted(Plant::kLiveSlot) ? nullptr : exported.cut};
+  ScanRequest::Question question{.bucket = std::string(kSlotBucket),
+                                 .limit = 1,
+                                 .values = true,
+                                 .conflict = Conflict::kLastWriterWins,
+                                 .deadline = exported.deadline,
+                                 .retired = exported.retired,
+                                 .group = place.token,
+                                 .bounds = {place.storage_key, place.storage_key + '\0'},
+                                 .cut = exported.cut};
+  if (planted(Plant::kLiveSlot)) question.cut = nullptr;
+  return question;
 }
 
 }  // namespace ringkv

@@ -149,8 +149,9 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
   const std::vector<NodeId> owners = view.owners_of(partition, question_.scope.site);
   // An owner that is up but has failed may well have the keys, so the partition is not left out then.
   const auto is_up = [&](NodeId owner) { return view.is_reachable(owner); };
-  if (salvages() &&
-      (std::none_of(owners.begin(), owners.end(), is_up) || planted(Plant::kSalvageSkipsFailed))) {
+  bool is_left_out = salvages() && std::none_of(owners.begin(), owners.end(), is_up);
+  if (planted(Plant::kSalvageSkipsFailed)) is_left_out = salvages();
+  if (is_left_out) {
     if (degraded_.empty())
       degraded_ =
           cat("the keys of partitions without any owner that is up are missing; the first is ", partition);
@@ -246,7 +247,9 @@ bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
 bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
   const Part* part = find(reply.replica);
   if (part == nullptr || part->reply || reply.status.code() == StatusCode::kStaleEpoch) return false;
-  if (question_.cut && reply.cut != question_.cut->id() && !planted(Plant::kNoEcho)) {
+  bool has_lost_pin = question_.cut && reply.cut != question_.cut->id();
+  if (planted(Plant::kNoEcho)) has_lost_pin = false;
+  if (has_lost_pin) {
     question_.cut->on_pin_lost(reply.replica);
     return true;
   }
@@ -331,8 +334,8 @@ std::string ScanRequest::horizon() const {
 
 std::vector<std::string> ScanRequest::begin_gets() {
   const bool may_meet_intents = question_.conflict == Conflict::kLastWriterWins || reads_all_buckets();
-  if (!may_meet_intents || question_.lists_cursors || salvages() || planted(Plant::kScanPastIntent))
-    return {};
+  if (planted(Plant::kScanPastIntent)) return {};
+  if (!may_meet_intents || question_.lists_cursors || salvages()) return {};
   if (question_.cut) return begin_slot_reads();
   const std::string horizon = this->horizon();
   std::set<std::string_view> locked;
@@ -468,8 +471,8 @@ Record ScanRequest::chosen(Partition partition, std::vector<Copy> copies, Confli
 // Most differences in a busy group are writes under way, which no floor covers yet.
 bool ScanRequest::must_audit(const Rows& found, const RingView& view, uint64_t now_ms) const {
   const auto is_unaudited = [](const Part& part) { return part.reply->unaudited; };
-  if (std::none_of(parts_.begin(), parts_.end(), is_unaudited) || planted(Plant::kOverruleUnaudited))
-    return false;
+  if (planted(Plant::kOverruleUnaudited)) return false;
+  if (std::none_of(parts_.begin(), parts_.end(), is_unaudited)) return false;
   for (const ScanRow& row : found) {
     const Partition partition = partition_at(row.storage_key, view);
     if (row.copies.empty() || !differ(partition, row.copies, now_ms)) continue;
@@ -483,7 +486,9 @@ bool ScanRequest::must_audit(const Rows& found, const RingView& view, uint64_t n
 }
 
 Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
-  if (question_.cut && !planted(Plant::kExpireByReader)) now_ms = question_.cut->moment_ms();
+  bool is_of_cut = question_.cut != nullptr;
+  if (planted(Plant::kExpireByReader)) is_of_cut = false;
+  if (is_of_cut) now_ms = question_.cut->moment_ms();
   const std::string horizon = this->horizon();
   if (selection() != nullptr && selection()->compares()) {
     take_changes(horizon);
@@ -491,8 +496,8 @@ Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
   }
   Result<Rows> found = rows_up_to(horizon, view);
   if (!found.ok()) return found.status();
-  const bool is_final = with_floors(view) || question_.lists_cursors ||
-                        (planted(Plant::kRangeWithoutFloors) && question_.group);
+  bool is_final = with_floors(view) || question_.lists_cursors;
+  if (planted(Plant::kRangeWithoutFloors) && question_.group) is_final = true;
   const std::vector<Partition> to_ask_again =
       is_final ? std::vector<Partition>() : differing(*found, view, now_ms);
   audits_ = must_audit(*found, view, now_ms);
@@ -601,11 +606,11 @@ Status ScanRequest::take_key(std::string_view storage_key, std::vector<Copy> cop
   const bool is_locked = has_pinned_intent(copies);
   if (is_locked) with_intents_.insert(partition);
   // An intent's slot can change the key's value, and leaves the record's hash as it is.
-  const bool is_plain = !copies.front().is_from_get && (!is_locked || planted(Plant::kFingerprintOfIntent));
+  bool is_plain = !copies.front().is_from_get && !is_locked;
+  if (planted(Plant::kFingerprintOfIntent)) is_plain = !copies.front().is_from_get;
   std::optional<Hash128> stored;
-  if (selection() != nullptr && is_plain &&
-      (are_equal(partition, copies) || planted(Plant::kFingerprintOfMerge)))
-    stored = copies.front().hash;
+  if (selection() != nullptr && is_plain && are_equal(partition, copies)) stored = copies.front().hash;
+  if (planted(Plant::kFingerprintOfMerge) && selection() != nullptr && is_plain) stored = copies.front().hash;
   const Conflict conflict = conflict_at(storage_key, view);
   Record record = chosen(partition, std::move(copies), conflict, now_ms);
   if (conflict == Conflict::kLastWriterWins) keep_winner(record);
@@ -631,7 +636,8 @@ void ScanRequest::list_cursor(std::string_view storage_key, std::vector<Copy> co
   if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record);
   const bool is_certain =
       are_agreed && std::none_of(record.versions.begin(), record.versions.end(), has_intent);
-  if (!record.has_live_value(now_ms) && (is_certain || planted(Plant::kMirrorIgnoresDisagreement))) return;
+  if (planted(Plant::kMirrorIgnoresDisagreement) && !record.has_live_value(now_ms)) return;
+  if (!record.has_live_value(now_ms) && is_certain) return;
   ScanEntry entry{std::string(parts->key)};
   if (is_certain) entry.values = {watch_cursor(place, record, now_ms)};
   add(std::move(entry));
@@ -656,8 +662,8 @@ Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t no
   ScanEntry entry{std::string(parts.key), {}, first_expiry_of(record, now_ms)};
   entry.type = type_of(latest_live(record, now_ms)->kind);
   if (question_.values && question_.group) {
-    const KeyTag tag =
-        planted(Plant::kContextOfGroup) ? KeyTag{parts.token} : key_tag_of(parts.bucket, parts.key);
+    KeyTag tag = key_tag_of(parts.bucket, parts.key);
+    if (planted(Plant::kContextOfGroup)) tag = KeyTag{parts.token};
     entry.context = Context(encode_client_context(record, Mark(), tag));
   }
   if (question_.values && has_live_typed_version(record, now_ms)) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "replication/coordinator/reads/scan_lookup.h"
 #include "replication/coordinator/reads/scan_question.h"
 #include "storage/record/record_codec.h"
 
@@ -53,11 +54,12 @@ void Scans::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbox) {
 }
 
 void Scans::on(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox) {
-  const RequestNumber request = answer.requester.request;
+  const ScanLookup lookup = lookup_of(answer.requester);
+  const RequestNumber request = lookup.scan;
   const auto at = scans_.find(request);
   if (at == scans_.end()) return;
   if (const auto* slot = std::get_if<ScanPage>(&answer.reply.body)) {
-    at->second.on_slot(answer.requester.connection, *slot);
+    at->second.on_slot(lookup.position, *slot);
     return advance(request, at->second, moment, outbox);
   }
   Result<Record> chosen =
@@ -66,7 +68,7 @@ void Scans::on(const ClientAnswer& answer, Moment moment, MessageOutbox& outbox)
     Status status = at->second.has_progress() ? Status() : chosen.status();
     return finish(take(request), std::move(status), moment.now, outbox);
   }
-  at->second.on_get(answer.requester.connection, *std::move(chosen));
+  at->second.on_get(lookup.position, *std::move(chosen));
   advance(request, at->second, moment, outbox);
 }
 
@@ -75,7 +77,7 @@ void Scans::advance(RequestNumber request, ScanRequest& scan, Moment moment, Mes
   if (scan.awaits_gets()) return;
   const std::vector<std::string> keys = scan.begin_gets();
   for (size_t i = 0; i < keys.size(); ++i) {
-    const Requester requester{.connection = i, .request = request, .door = kDataPlaneDoor};
+    const Requester requester = requester_of({.scan = request, .position = i});
     if (scan.question().cut) {
       start(requester, slot_question(scan.question(), keys[i], environment_.view), moment, outbox);
       continue;

@@ -26,8 +26,9 @@ size_t answered_bytes(const ClientReply& reply) {
 
 SharedGets::Topic SharedGets::topic_of(const GetRequest::Question& question) {
   const auto& client = std::get<ForClient>(question.purpose);
-  return {question.place.identity.bytes, client.shows, client.r,
-          planted(Plant::kShareAcrossScopes) ? RequestScope() : question.scope};
+  RequestScope scope = question.scope;
+  if (planted(Plant::kShareAcrossScopes)) scope = RequestScope();
+  return {question.place.identity.bytes, client.shows, client.r, scope};
 }
 
 void SharedGets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,
@@ -38,7 +39,7 @@ void SharedGets::start(const Requester& requester, GetRequest::Question&& questi
   const auto [found, is_first] = queues_.try_emplace(topic_of(question));
   Queue& queue = found->second;
   ++waiters_;
-  if (!is_first && planted(Plant::kJoinRunningRead))
+  if (planted(Plant::kJoinRunningRead) && !is_first)
     return reads_.at(queue.latest_read).waiters.push_back(waiter);
   queue.waiters.push_back(waiter);
   if (!is_first) return;

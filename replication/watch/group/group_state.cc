@@ -93,7 +93,8 @@ bool GroupState::Slice::add_changes_since(uint64_t known, std::vector<ScanEntry>
     return false;
   }
   for (const auto& [name, key] : keys) entries.push_back(key.entry);
-  return known != 0 && !planted(Plant::kMirrorKeepsMissing);
+  if (planted(Plant::kMirrorKeepsMissing)) return false;
+  return known != 0;
 }
 
 GroupAnswer GroupState::answer(GroupCursor cursor) const {

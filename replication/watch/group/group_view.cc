@@ -19,15 +19,16 @@ constexpr Duration kPauseAfterReset = std::chrono::seconds(5);
 }  // namespace
 
 void GroupView::on_named(std::string_view key) {
-  if (!key.starts_with(listing_.scan().prefix) || (round_ && planted(Plant::kMirrorDropsNotice))) return;
+  if (!key.starts_with(listing_.scan().prefix)) return;
+  if (planted(Plant::kMirrorDropsNotice) && round_) return;
   if (named_.size() >= kKeysMax) return compare();
   named_.emplace(key);
 }
 
 std::optional<GroupAnswer> GroupView::answer(const GroupCursor& cursor, Arrivals arrived) {
   if (!failure_.ok()) return GroupAnswer{{.status = failure_}};
-  if (cursor.view == state_.id() || (planted(Plant::kMirrorSkipsComparison) && compared_at_ != Time::min()))
-    return state_.answer(cursor);
+  if (cursor.view == state_.id()) return state_.answer(cursor);
+  if (planted(Plant::kMirrorSkipsComparison) && compared_at_ != Time::min()) return state_.answer(cursor);
   if ((round_ && round_->compares ? round_->began : compared_at_) <= arrived.last) compare();
   if (compared_at_ <= arrived.first) return std::nullopt;
   GroupAnswer answer = state_.answer(cursor);
@@ -84,11 +85,11 @@ void GroupView::on_listed(const ScanPage& page) {
   Round& round = *round_;
   for (const ScanEntry& entry : page.entries) {
     round.live_keys += entry.values.size();
-    if (entry.values.empty() && planted(Plant::kMirrorTrustsListing)) {
+    if (planted(Plant::kMirrorTrustsListing) && entry.values.empty()) {
       state_.set(entry.key, {});
-    } else if (!state_.confirm(entry, comparisons_)) {
-      round.to_get.insert(entry.key);
+      continue;
     }
+    if (!state_.confirm(entry, comparisons_)) round.to_get.insert(entry.key);
   }
   round.position = page.after;
   if (!page.after.empty()) return;

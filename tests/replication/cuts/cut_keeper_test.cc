@@ -81,6 +81,19 @@ TEST_F(CutKeeperTest, ReportsTheTimeOfItsReleaseWithAllHintsAndTheAgreedDigests)
   EXPECT_EQ(survey.digested_partitions.at(0), 2U);
 }
 
+// Clients learn of these hints only by adding up those of all members.
+TEST_F(CutKeeperTest, TheFirstMemberCarriesTheHintsForFormerMembers) {
+  const NodeId former{99};
+  hold({kA, kB, kC});
+  PinReply reply = confirmation();
+  reply.hints[former] = 2;
+  confirm({kA, kB, kC}, reply);
+
+  const Survey survey = get_body<CutReport>(answer().body).survey;
+  EXPECT_EQ(survey.members.at(0).hints_for, 6U);
+  EXPECT_EQ(survey.members.at(1).hints_for, 0U);
+}
+
 TEST_F(CutKeeperTest, LeavesOutAMemberThatAnswersAfterTheMoment) {
   hold({kA, kB});
   pass(200ms);
