@@ -284,9 +284,9 @@ const std::vector<Setting>& all_settings() {
           [](Settings& settings) -> bool& { return settings.options.in_memory; }),
       bytes_setting({"disk-reserve", "BYTES",
                      "Refuse puts below this much free disk space (default: 0, automatic)\n"
-                     "0 means 5 % of the disk, but at least 128MiB or an eighth of the disk, and at least "
-                     "the write buffers (48MiB with the default --memory). It is at most half of the disk, "
-                     "and at most 1GiB, or up to 8GiB with more --memory."},
+                     "0 means 5 % of the disk, but at least 128MiB (or an eighth of a disk below 1GiB), and "
+                     "at least the write buffers (48MiB with the default --memory). It is at most half of "
+                     "the disk, and at most 1GiB, or up to 8GiB with more --memory."},
                     &Options::disk_reserve_bytes),
       bytes_setting({"hint-budget", "BYTES",
                      "Space for hints for each unreachable node (default: 256MiB)\n"
