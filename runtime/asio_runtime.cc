@@ -8,6 +8,7 @@
 #include <ctime>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -45,8 +46,17 @@ constexpr Duration kKeepSocketsFor = std::chrono::milliseconds(20);
 
 struct AsioRuntime::Impl {
   using Lock = std::unique_lock<std::mutex>;
-  // The thread that runs a turn.
-  enum class Runner : uint8_t { kLoop, kCaller, kWritingCaller, kCommitThread };
+  using Events = std::span<const SocketPoller::Event>;
+  // Who waits for the sockets, and runs the turns that they cause. In any state, a caller that finds the loop
+  // idle may also run one turn for its own task.
+  //
+  // The loop's thread enters and leaves the last two states. Callers choose between the first two.
+  enum class Runner : uint8_t {
+    kLoop,
+    kLoopUntilIdle,  // A caller has asked for the sockets.
+    kCallers,        // The loop's thread waits only for a post.
+    kCommitThread,   // The loop's thread does a brief job. If that takes too long, the commit thread turns.
+  };
   struct Job {
     Task work;
     Task then;
@@ -89,74 +99,210 @@ struct AsioRuntime::Impl {
     return {};
   }
 
+  bool has_work() const { return inbox.has_tasks() || transport.has_deferred(); }
+  bool is_run_by_loop() const { return runner == Runner::kLoop || runner == Runner::kLoopUntilIdle; }
+
+  // --- The loop's thread
+
   void turn_until_finished() {
     SocketPoller::Events room;
     Lock lock(mutex);
     while (!stopping || unfinished_before_stop > 0 || transport.is_ending()) {
-      if (caller_wants_sockets && !has_work() && is_idle()) leave_sockets_to_callers(lock);
-      turn(lock, room, std::nullopt, Runner::kLoop);
+      if (runner == Runner::kLoopUntilIdle && !has_work() && is_idle()) leave_sockets_to_callers(lock);
+      CHECK(is_run_by_loop());
+      const Time began_at = wait_and_serve(lock, room, std::nullopt);
+      if (!brief_pace.is_quick(began_at)) {
+        hand_over_and_send();
+      } else if (std::optional<Job> job = hand_over_and_take_brief_job()) {
+        do_job_on_loop_thread(lock, *job);
+      }
+      end_turn(began_at);
     }
   }
 
-  bool has_work() const { return inbox.has_tasks() || transport.has_deferred(); }
+  void do_job_on_loop_thread(Lock& lock, Job& job) {
+    runner = Runner::kCommitThread;
+    do_brief_work(lock, job);
+    CHECK(runner == Runner::kCommitThread);
+    runner = Runner::kLoop;
+    finish_brief_job(job);
+  }
 
-  void turn(Lock& lock, SocketPoller::Events& room, std::optional<Duration> timeout, Runner runner) {
+  // Two threads that wait for the same sockets would wake each other, so the loop's thread steps aside.
+  void leave_sockets_to_callers(Lock& lock) {
+    runner = Runner::kLoop;
+    if (now() < keeps_sockets_until) return;
+    runner = Runner::kCallers;
+    lock.unlock();
+    bool was_posted_to = false;
+    do {
+      was_posted_to = inbox.wait_for_post(kCallersComeWithin);
+    } while (!was_posted_to && caller_has_come.exchange(false));
+    lock.lock();
+    CHECK(runner == Runner::kCallers);
+    runner = Runner::kLoop;
+    if (was_posted_to) keeps_sockets_until = now() + kKeepSocketsFor;
+  }
+
+  // --- The commit thread
+
+  void stand_in_for_loop() {
+    SocketPoller::Events room;
+    Lock lock(mutex);
+    while (runner == Runner::kCommitThread) {
+      const Time began_at = wait_and_serve(lock, room, kLoopTick);
+      hand_over_and_send();
+      end_turn(began_at);
+    }
+    poller.wake();  // The last turn may have taken a wake-up that was meant for the loop's thread.
+  }
+
+  // --- A caller's thread. It runs no posted tasks, so it never runs another call's callback.
+
+  enum class Call : uint8_t { kAwaitsSockets, kWrites };
+
+  bool run_on_this_thread(const Task& task, Call call) {
+    Lock lock(mutex, std::try_to_lock);
+    if (!lock || !is_idle || stopping || has_work() || !is_idle()) return false;
+    if (runner == Runner::kCallers) {
+      call_with_sockets(task);
+    } else if (call == Call::kWrites) {
+      if (is_run_by_loop()) runner = Runner::kLoop;
+      turn_with_write(lock, task);
+    } else {
+      if (is_run_by_loop()) runner = Runner::kLoopUntilIdle;
+      turn_with(task);
+    }
+    if (transport.has_deferred()) inbox.post([] {});
+    return true;
+  }
+
+  void turn_with(const Task& task) {
+    const Time began_at = begin_turn_with(task);
+    hand_over_and_send();
+    end_turn(began_at);
+  }
+
+  void turn_with_write(Lock& lock, const Task& task) {
+    const Time began_at = begin_turn_with(task);
+    if (std::optional<Job> job = hand_over_and_take_brief_job()) {
+      do_brief_work(lock, *job);
+      const bool have_other_calls_come = stopping || !is_idle();
+      if (have_other_calls_come) {
+        leave_brief_job_to_loop(*job);
+      } else {
+        finish_brief_job(*job);
+      }
+    }
+    end_turn(began_at);
+  }
+
+  // If another call is posted meanwhile, the loop's thread goes on with both.
+  void call_with_sockets(const Task& task) {
+    SocketPoller::Events room;
+    caller_has_come = true;
+    if (now() - polled_at > kSocketsAreFreshFor) turn_for_sockets(room, Duration());
+    turn_with(task);
+    while (!is_idle() && !inbox.has_tasks()) turn_for_sockets(room, std::nullopt);
+  }
+
+  // The caller keeps the lock while it waits.
+  void turn_for_sockets(SocketPoller::Events& room, std::optional<Duration> timeout) {
+    const Time began_at = begin_turn_with(wait_for_events(room, has_work() ? Duration() : timeout));
+    run_due_work(began_at);
+    hand_over_and_send();
+    end_turn(began_at);
+  }
+
+  // --- The parts of a turn, for any thread
+
+  // Waits without the lock, and then runs all that is ready. Returns the time at which the turn began.
+  Time wait_and_serve(Lock& lock, SocketPoller::Events& room, std::optional<Duration> timeout) {
     if (has_work()) timeout = Duration();
-    // A caller keeps the lock, and runs no posted tasks. So it never runs another call's callback.
-    if (runner != Runner::kCaller) lock.unlock();
-    if (timeout != Duration() && stays_awake.exchange(false, std::memory_order_relaxed))
-      spin_until(kSpin, [this] { return inbox.has_posted(); });
-    const std::span<const SocketPoller::Event> events = inbox.wait_in_poller(room, timeout);
-    if (runner != Runner::kCaller) lock.lock();
-    polled_at = now();
-    turn_began_at = polled_at;
-    for (const SocketPoller::Event& event : events) transport.on_ready(event);
-    if (runner != Runner::kCaller && inbox.has_tasks()) {
+    lock.unlock();
+    const Events events = wait_for_events(room, timeout);
+    lock.lock();
+    const Time began_at = begin_turn_with(events);
+    if (inbox.has_tasks()) {
       transport.end_rest();
       inbox.run(kTasksATurn);
     }
-    if (polled_at >= ticks_at) tick();
-    transport.run_deferred();
-    end_turn(lock, runner);
+    run_due_work(began_at);
+    return began_at;
   }
 
-  void end_turn(Lock& lock, Runner runner) {
-    const Time began_at = turn_began_at;
-    takes_brief_work =
-        runner == Runner::kWritingCaller || (runner == Runner::kLoop && brief_pace.is_quick(began_at));
-    hand_over_and_send();
-    if (brief_job) do_brief_job(lock, runner);
-    if (turn_durations != nullptr) turn_durations->add(now() - began_at);
-    plan_tick();
+  Events wait_for_events(SocketPoller::Events& room, std::optional<Duration> timeout) {
+    if (timeout != Duration() && stays_awake.exchange(false, std::memory_order_relaxed))
+      spin_until(kSpin, [this] { return inbox.has_posted(); });
+    return inbox.wait_in_poller(room, timeout);
+  }
+
+  Time begin_turn_with(Events events) {
+    polled_at = now();
+    for (const SocketPoller::Event& event : events) transport.on_ready(event);
+    return polled_at;
+  }
+
+  Time begin_turn_with(const Task& task) {
+    const Time began_at = now();
+    transport.end_rest();
+    task();
+    return began_at;
+  }
+
+  void run_due_work(Time time) {
+    if (time >= ticks_at) tick();
+    transport.run_deferred();
   }
 
   void hand_over_and_send() {
     handler->on_turn_end();
-    takes_brief_work = false;
+    send();
+  }
+
+  void send() {
     transport.flush();
     // Only now: where cores are few, a thread that is woken takes this one's, and what the turn has to send
     // would wait for its work.
     for (WorkLane& one : lanes) one.wake();
   }
 
+  void end_turn(Time began_at) {
+    if (turn_durations != nullptr) turn_durations->add(now() - began_at);
+    plan_tick();
+  }
+
+  // --- Brief jobs. The thread that takes one has borrowed the commit lane.
+
+  std::optional<Job> hand_over_and_take_brief_job() {
+    std::optional<Job> job;
+    place_for_brief_job = &job;
+    handler->on_turn_end();
+    place_for_brief_job = nullptr;
+    send();
+    return job;
+  }
+
   // The lock is free during the work, so that another thread can run turns if the disk hangs.
-  void do_brief_job(Lock& lock, Runner runner) {
-    Job job = *std::exchange(brief_job, std::nullopt);
-    loop_is_working = runner == Runner::kLoop;
+  void do_brief_work(Lock& lock, Job& job) {
     ++unfinished_before_stop;
     lock.unlock();
     const Duration took = time_of(job.work);
     job.work = nullptr;
     lock.lock();
-    loop_is_working = false;
     brief_pace.note(took, now());
-    // Other calls may have come meanwhile, and a caller must not run their callbacks.
-    const bool is_for_loop = runner == Runner::kWritingCaller && (stopping || !is_idle());
-    if (is_for_loop) inbox.post([this, then = std::exchange(job.then, nullptr)] { finish(then); });
+  }
+
+  void finish_brief_job(const Job& job) {
     lane(Lane::kCommit).give_back();
-    if (is_for_loop) return;
     finish(job.then);
     hand_over_and_send();
+  }
+
+  // The post comes first, so that the continuations keep the order of the lane.
+  void leave_brief_job_to_loop(Job& job) {
+    inbox.post([this, then = std::exchange(job.then, nullptr)] { finish(then); });
+    lane(Lane::kCommit).give_back();
   }
 
   static Duration time_of(const Task& work) {
@@ -165,57 +311,7 @@ struct AsioRuntime::Impl {
     return now() - began_at;
   }
 
-  // Runs on the commit thread.
-  void stand_in_for_loop() {
-    SocketPoller::Events room;
-    Lock lock(mutex);
-    while (loop_is_working) turn(lock, room, kLoopTick, Runner::kCommitThread);
-    poller.wake();  // The last turn may have taken a wake-up that was meant for the loop's thread.
-  }
-
-  // Two threads that wait for the same sockets would wake each other, so the loop's thread steps aside.
-  void leave_sockets_to_callers(Lock& lock) {
-    caller_wants_sockets = false;
-    if (now() < keeps_sockets_until) return;
-    callers_have_sockets = true;
-    lock.unlock();
-    bool was_posted_to = false;
-    do {
-      was_posted_to = inbox.wait_for_post(kCallersComeWithin);
-    } while (!was_posted_to && caller_has_come.exchange(false));
-    lock.lock();
-    callers_have_sockets = false;
-    if (was_posted_to) keeps_sockets_until = now() + kKeepSocketsFor;
-  }
-
-  bool run_on_this_thread(const Task& task, Runner runner) {
-    Lock lock(mutex, std::try_to_lock);
-    if (!lock || !is_idle || stopping || has_work() || !is_idle()) return false;
-    if (callers_have_sockets) {
-      call_with_sockets(lock, task);
-    } else {
-      caller_wants_sockets = runner == Runner::kCaller;
-      turn_with(lock, task, runner);
-    }
-    if (transport.has_deferred()) inbox.post([] {});
-    return true;
-  }
-
-  void turn_with(Lock& lock, const Task& task, Runner runner) {
-    turn_began_at = now();
-    transport.end_rest();
-    task();
-    end_turn(lock, runner);
-  }
-
-  // If another call is posted meanwhile, the loop's thread goes on with both.
-  void call_with_sockets(Lock& lock, const Task& task) {
-    SocketPoller::Events room;
-    caller_has_come = true;
-    if (now() - polled_at > kSocketsAreFreshFor) turn(lock, room, Duration(), Runner::kCaller);
-    turn_with(lock, task, Runner::kCaller);
-    while (!is_idle() && !inbox.has_tasks()) turn(lock, room, std::nullopt, Runner::kCaller);
-  }
+  // --- Ticks, lanes and the end
 
   // Sets the timer after a tick, and sets it earlier if a turn has ended the loop's rest.
   void plan_tick() {
@@ -259,8 +355,8 @@ struct AsioRuntime::Impl {
   }
 
   void run_brief(Task&& work, Task&& then) {
-    if (takes_brief_work && !stopping && lane(Lane::kCommit).try_borrow()) {
-      brief_job = {std::move(work), std::move(then)};
+    if (place_for_brief_job != nullptr && !stopping && lane(Lane::kCommit).try_borrow()) {
+      *place_for_brief_job = {std::move(work), std::move(then)};
       return;
     }
     const auto took = std::make_shared<Duration>();
@@ -311,22 +407,17 @@ struct AsioRuntime::Impl {
   AsioTransport transport{asio, poller};
   LoopHandler* handler = nullptr;
   DurationHistogram* turn_durations = nullptr;
-  Time turn_began_at;
   Time polled_at;
   Time ticked_at;
   Time ticks_at = Time::max();  // while the timer is set
   bool stopping = false;
   size_t unfinished_before_stop = 0;
 
-  bool takes_brief_work = false;
-  BriefWorkPace brief_pace;
-  std::optional<Job> brief_job;  // The commit lane has been borrowed for it.
-  bool loop_is_working = false;  // The loop's thread does such a job.
-
+  Runner runner = Runner::kLoop;
   std::function<bool()> is_idle;
-  bool caller_wants_sockets = false;
-  bool callers_have_sockets = false;
   Time keeps_sockets_until;
+  BriefWorkPace brief_pace;
+  std::optional<Job>* place_for_brief_job = nullptr;  // during an on_turn_end() whose thread takes one
 };
 
 AsioRuntime::AsioRuntime(std::string thread_name, unsigned read_workers)
@@ -345,10 +436,10 @@ void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) { impl_->inbox.post(std::move(task)); }
 bool AsioRuntime::run_on_this_thread(const std::function<void()>& task) {
-  return impl_->run_on_this_thread(task, Impl::Runner::kCaller);
+  return impl_->run_on_this_thread(task, Impl::Call::kAwaitsSockets);
 }
 bool AsioRuntime::write_on_this_thread(const std::function<void()>& task) {
-  return impl_->run_on_this_thread(task, Impl::Runner::kWritingCaller);
+  return impl_->run_on_this_thread(task, Impl::Call::kWrites);
 }
 Transport& AsioRuntime::transport() { return impl_->transport; }
 
