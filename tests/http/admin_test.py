@@ -1,5 +1,6 @@
 """The administration routes of a real cluster: their documents are kvctl's, and their changes take effect."""
 import concurrent.futures
+import itertools
 import signal
 import time
 import unittest
@@ -105,7 +106,11 @@ class WholeCluster(AdminCase):
         for node in self.cluster.live():
             heal(node)
         self.cluster.wait_all_up()
-        wait_until(lambda: not self.ask("POST", "/v1/repair", {"node": "n2"})["partial"], "n2 to reach the others")
+        # Gossip can say that a member is up before the link to it is back.
+        for one, other in itertools.permutations(self.cluster.live(), 2):
+            wait_until(lambda: request(one, "GET", f"/v1/local/missed?node={other.name}").status == 200,
+                       f"{one.name} to reach {other.name}")
+        wait_until(lambda: not self.ask("POST", "/v1/repair", {"node": "n2"})["partial"], "a whole repair of n2")
         self.assertFalse(self.get("/v1/local/missed?node=n3")["found"])
         self.assertEqual(self.ask("POST", "/v1/repair", {"node": "n3"})["differences"], 1)
         self.assertTrue(self.get("/v1/local/missed?node=n3")["found"])
