@@ -146,9 +146,11 @@ CutReport CutKeeper::report() const {
   for (const Member& member : ring.description().members)
     survey.members.push_back(
         {member.name, taking.pins.contains(member.node), pinned_hints_for(member.node, taking.pins)});
-  // A survey has no field for the hints of former members. Clients add up `hints_for` of all members, so the
-  // first member carries them.
-  survey.members.front().hints_for += pinned_hints_for_former_members(ring, taking.pins);
+  // A survey has no field for the hints of former members, and released clients would not count a new one.
+  // They add up `hints_for`, and try another cut for hints whose member is up. So such a member carries them.
+  auto carrier = std::ranges::find_if(survey.members, &SurveyedMember::up);
+  if (carrier == survey.members.end()) carrier = survey.members.begin();
+  carrier->hints_for += pinned_hints_for_former_members(ring, taking.pins);
   ByteWriter digests(survey.digests);
   for (Partition partition = 0; !ring.description().change && partition < ring.partitions(); ++partition) {
     const std::optional<Hash128> digest = digest_of_all_pins(ring, partition, taking.pins);

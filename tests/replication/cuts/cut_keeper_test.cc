@@ -82,16 +82,17 @@ TEST_F(CutKeeperTest, ReportsTheTimeOfItsReleaseWithAllHintsAndTheAgreedDigests)
 }
 
 // Clients learn of these hints only by adding up those of all members.
-TEST_F(CutKeeperTest, TheFirstMemberCarriesTheHintsForFormerMembers) {
+TEST_F(CutKeeperTest, AMemberThatIsUpCarriesTheHintsForFormerMembers) {
   const NodeId former{99};
-  hold({kA, kB, kC});
+  hold({kB, kC});
+  pass(200ms);
   PinReply reply = confirmation();
   reply.hints[former] = 2;
-  confirm({kA, kB, kC}, reply);
+  confirm({kB, kC}, reply);
 
   const Survey survey = get_body<CutReport>(answer().body).survey;
-  EXPECT_EQ(survey.members.at(0).hints_for, 6U);
-  EXPECT_EQ(survey.members.at(1).hints_for, 0U);
+  EXPECT_EQ(survey.members.at(0).hints_for, 0U);
+  EXPECT_EQ(survey.members.at(1).hints_for, 4U);
 }
 
 TEST_F(CutKeeperTest, LeavesOutAMemberThatAnswersAfterTheMoment) {
