@@ -8,24 +8,19 @@ hold.
 RINGKV_BIN names a folder with kvnode, kvctl and kvbench to use instead of building the preset dist.
 
 Example of a short run: tools/demo large --keys 100000
+For a large cluster through its whole life, see tools/demo large cluster --help.
 """
 import argparse
-import fcntl
 import os
 import shutil
-import signal
-import subprocess
-import sys
-import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
-from pathlib import Path
 
-from large_rows import ROWS, Finding, Row, create_small_buckets
-from large_store import ROOT, Cost, DemoError, Store
-
-PROGRAMS = ("kvnode", "kvctl", "kvbench")
+from large_programs import (Cost, DemoError, Finding, add_place_arguments, markdown_table, number_in, prepare_programs,
+                            reserve_folder, run_demo, say)
+from large_rows import ROWS, Row, create_small_buckets
+from large_store import Store
 
 
 @dataclass(frozen=True)
@@ -34,14 +29,6 @@ class Outcome:
     text: str
     cost: Cost | None = None
     is_finished: bool = False  # Otherwise the cost is that of a part of the operation.
-
-
-def number_in(lowest: int, highest: int) -> Callable[[str], int]:
-    def parse(text: str) -> int:
-        if not text.isdecimal() or not lowest <= int(text) <= highest:
-            raise argparse.ArgumentTypeError(f"'{text}' is not a whole number from {lowest} to {highest}")
-        return int(text)
-    return parse
 
 
 def rows_with(text: str) -> list[Row]:
@@ -58,45 +45,12 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--keys", type=number_in(10_000, 999_999_999),
                         default=os.environ.get("RINGKV_DEMO_KEYS") or "10000000",
                         help="keys of the larger store (default: $RINGKV_DEMO_KEYS, or 10000000)")
-    parser.add_argument("--dir", type=Path,
-                        help="keep the stores in this folder, and reuse those that it has, also with other programs. "
-                        "A relative path begins at the checkout (default: a temporary folder)")
     parser.add_argument("--only", type=rows_with, action="extend", metavar="TEXT",
                         help="measure only the operations with this text in their name; it may be repeated")
     parser.add_argument("--timeout", type=number_in(1, 86_400), default=900, metavar="SECONDS",
                         help="time limit of each step but the load (default: 900)")
-    parser.add_argument("--base-port", type=number_in(1024, 32_600), metavar="PORT",
-                        default=os.environ.get("RINGKV_DEMO_PORT") or "27600",
-                        help="the first of 100 loopback ports. A store that is reused keeps its ports "
-                        "(default: $RINGKV_DEMO_PORT, or 27600)")
+    add_place_arguments(parser)
     return parser.parse_args()
-
-
-def prepare_programs() -> Path:
-    if given := os.environ.get("RINGKV_BIN"):
-        if missing := [name for name in PROGRAMS if not os.access(Path(given, name), os.X_OK)]:
-            raise DemoError(f"RINGKV_BIN names {given}, which lacks {', '.join(missing)}")
-        return Path(given).resolve()
-    subprocess.run([ROOT / "tools/build", "--preset", "dist", *PROGRAMS], stdout=sys.stderr, check=True)
-    return ROOT / "build/dist-tree/bin"
-
-
-def reserve_folder(kept: Path | None, cleanup: ExitStack) -> Path:
-    """Locks a kept folder, because two runs would stop each other's nodes."""
-    if kept is None:
-        return Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
-    try:
-        kept.mkdir(parents=True, exist_ok=True)
-        fcntl.flock(cleanup.enter_context((kept / "lock").open("a")), fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        raise DemoError(f"another run is using {kept}; wait for it, or choose another --dir") from None
-    except OSError as error:
-        raise DemoError(f"--dir {kept} can't hold the stores: {error.strerror}") from None
-    return kept.resolve()
-
-
-def say(text: str) -> None:
-    print(f"tools/demo large: {text}", file=sys.stderr, flush=True)
 
 
 def prepare(store: Store) -> None:
@@ -159,42 +113,27 @@ def cells_of(outcome: Outcome) -> list[str]:
 
 
 def table(rows: Sequence[Row], outcomes_by_keys: dict[int, list[Outcome]]) -> str:
-    """Returns Markdown that is aligned for a terminal too."""
     lines = [["operation"], *([row.name] for row in rows)]
     for keys, outcomes in outcomes_by_keys.items():
         lines[0] += [f"{keys:,} keys: CPU s", "MB read", "elapsed s"]
         for line, outcome in zip(lines[1:], outcomes):
             line += cells_of(outcome)
-    widths = [max(map(len, column)) for column in zip(*lines)]
-    lines.insert(1, ["-" * widths[0], *("-" * (width - 1) + ":" for width in widths[1:])])
-    return "\n".join("| " + " | ".join([name.ljust(widths[0]), *map(str.rjust, figures, widths[1:])]) + " |"
-                     for name, *figures in lines)
+    return markdown_table(*lines)
 
 
 def main() -> int:
     arguments = parse_arguments()
     rows = [row for row in ROWS if row in (arguments.only or ROWS)]
-    # The nodes are detached, so these signals must unwind the stack to stop them. nohup's choice stays.
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        if signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, lambda received, _: sys.exit(128 + received))
-
     outcomes_by_keys = {}
     with ExitStack() as cleanup:
         folder = reserve_folder(arguments.dir, cleanup)
-        programs = prepare_programs()
+        programs = prepare_programs(arguments.timeout)
         for keys in (arguments.keys // 10, arguments.keys):
-            store = Store(folder / f"keys-{keys}", keys, programs=programs, timeout_seconds=arguments.timeout)
+            store = Store(folder / f"keys-{keys}", keys, programs)
             outcomes_by_keys[keys] = measure_all(rows, store, arguments.base_port)
     print(f"\n{table(rows, outcomes_by_keys)}")
     return 0 if all(outcome.holds for outcomes in outcomes_by_keys.values() for outcome in outcomes) else 1
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main())
-    except (DemoError, subprocess.CalledProcessError) as failure:
-        say(str(failure))
-        sys.exit(2)
-    except KeyboardInterrupt:
-        sys.exit(130)
+    run_demo(main)

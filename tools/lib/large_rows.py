@@ -11,6 +11,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from functools import partial
 
+from large_programs import Finding, counted
 from large_store import LARGE_BUCKET, VALUE_BYTES, Store
 
 SMALL_KEYS = 1000
@@ -25,21 +26,10 @@ REWRITTEN_KEYS = 50_000
 
 
 @dataclass(frozen=True)
-class Finding:
-    holds: bool
-    text: str
-
-
-@dataclass(frozen=True)
 class Row:
     name: str
     run: Callable[[Store], Finding]
     bytes_read_max: int | None = BYTES_READ_MAX
-
-
-def counted(found: float | None, wanted: int, what: str) -> Finding:
-    text = f"no count of {what}" if found is None else f"{found:,.0f} {what}"
-    return Finding(found == wanted, text if found == wanted else f"{text} instead of {wanted:,}")
 
 
 def create_small_buckets(store: Store) -> None:

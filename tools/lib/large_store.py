@@ -1,53 +1,32 @@
 """Runs the node of `tools/demo large` with tools/cluster, talks to it, and meters its work."""
 import http.client
 import json
-import os
-import resource
 import socket
-import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-ROOT = Path(__file__).resolve().parents[2]
+from large_programs import BACKGROUND_WORK, Cost, DemoError, Programs, addresses_of, spent_by, spent_by_commands
+
 NODE = "n1"
 LARGE_BUCKET = "large"
 VALUE_BYTES = 100
-# One of these statistics is above 0 while the node has work in the background.
-BACKGROUND_WORK = ("engine.compactions_running", "engine.compaction_pending", "engine.flushes_running",
-                   "indexes.checking", "bucket_drop.partitions_left")
 IDLE_BYTES_A_SECOND_MAX = 50_000
-
-
-class DemoError(Exception):
-    """A command or a request has failed, or has timed out."""
-
-
-@dataclass(frozen=True)
-class Cost:
-    cpu_seconds: float
-    bytes_read: int
-    seconds: float
-
-    def __sub__(self, earlier: "Cost") -> "Cost":
-        return Cost(self.cpu_seconds - earlier.cpu_seconds, self.bytes_read - earlier.bytes_read,
-                    self.seconds - earlier.seconds)
 
 
 class Store:
     """One node with `keys` keys in its large bucket. The folder outlives the node, and any release can reuse it."""
 
-    def __init__(self, folder: Path, keys: int, *, programs: Path, timeout_seconds: int) -> None:
+    def __init__(self, folder: Path, keys: int, programs: Programs) -> None:
         self.keys = keys
         self.cost: Cost | None = None  # of the last measurement, even if that failed
         self.backups = folder / "backups"
         self._folder = folder
         self._programs = programs
-        self._timeout_seconds = timeout_seconds
+        self._timeout_seconds = programs.timeout_seconds
         self._addresses: dict[str, str] = {}
 
     # The node's process
@@ -63,8 +42,7 @@ class Store:
 
     def start(self) -> None:
         self._cluster("start", NODE)
-        ready = (self._folder / NODE / "out").read_text().split()
-        self._addresses = dict(word.split("=", 1) for word in ready if "=" in word)
+        self._addresses = addresses_of(self._folder / NODE)
 
     def stop(self) -> None:
         if (self._folder / "cluster.conf").exists():
@@ -113,37 +91,29 @@ class Store:
             self.cost = self._spent() - before
 
     def _spent(self) -> Cost:
-        pid = int((self._folder / NODE / "pid").read_text())
-        io = dict(line.split(": ") for line in Path(f"/proc/{pid}/io").read_text().splitlines())
-        # Linux's clock_getcpuclockid() returns this number. /proc/PID/stat would count only in steps of 10 ms.
-        cpu_clock = ~pid << 3 | 2
-        return Cost(time.clock_gettime(cpu_clock), int(io["rchar"]), time.monotonic())
+        return spent_by(int((self._folder / NODE / "pid").read_text()))
 
     # Clients
 
     def kvctl(self, *words: object, standard_input: str = "") -> str:
-        return self._run(self._programs / "kvctl", "--node", self._addresses["client"],
-                         "--timeout", f"{self._timeout_seconds}s", *words, standard_input=standard_input)
+        command = self._programs.kvctl_command(self._addresses["client"], "--timeout", f"{self._timeout_seconds}s")
+        return self._programs.run([*command, *words], standard_input=standard_input)
 
     @contextmanager
     def measuring_kvctl(self) -> Iterator[None]:
         """Sets `cost` to the CPU time of the programs that run in the block. It counts no bytes."""
-        def spent() -> Cost:
-            usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-            return Cost(usage.ru_utime + usage.ru_stime, 0, time.monotonic())
-
-        before = spent()
+        before = spent_by_commands()
         try:
             yield
         finally:
-            self.cost = spent() - before
+            self.cost = spent_by_commands() - before
 
     def fill(self, bucket: str, keys: int, value_bytes: int = VALUE_BYTES) -> None:
         """Puts the keys bench:0 and up, as kvbench does before it measures gets. This has no time limit."""
         depth = 128 if value_bytes <= 1000 else 8
-        self._run(self._programs / "kvbench", "--node", self._addresses["client"], "--bucket", bucket,
-                  "--workload", "get", "--keys", keys, "--value-size", value_bytes, "--connections", 2,
-                  "--depth", depth, "--warm-up", 0.1, "--duration", 0.1, is_limited=False)
+        self._programs.run([self._programs.folder / "kvbench", "--node", self._addresses["client"], "--bucket", bucket,
+                            "--workload", "get", "--keys", keys, "--value-size", value_bytes, "--connections", 2,
+                            "--depth", depth, "--warm-up", 0.1, "--duration", 0.1], is_limited=False)
 
     def http(self, method: str, target: str, body: object = None, *, tolerated: str | None = None) -> Any:
         """Returns the JSON of the response, or None after an error whose reason is `tolerated`.
@@ -193,11 +163,7 @@ class Store:
         return {bucket["name"]: bucket["keys"] for bucket in report["buckets"]}
 
     def wait_until(self, description: str, holds: Callable[[], bool]) -> None:
-        deadline = time.monotonic() + self._timeout_seconds
-        while not holds():
-            if time.monotonic() > deadline:
-                raise DemoError(f"timed out after {self._timeout_seconds} s of waiting until {description}")
-            time.sleep(0.1)
+        self._programs.wait_until(description, holds)
 
     # The data
 
@@ -219,17 +185,4 @@ class Store:
         self.settle()
 
     def _cluster(self, verb: str, *words: object) -> None:
-        self._run(ROOT / "tools/cluster", verb, "--dir", self._folder, *words, is_limited=False)
-
-    def _run(self, program: Path, *words: object, standard_input: str = "", is_limited: bool = True) -> str:
-        # kvctl's own limit comes first, because its message says more.
-        seconds = self._timeout_seconds + 5 if is_limited else None
-        try:
-            result = subprocess.run([program, *map(str, words)], input=standard_input, capture_output=True, text=True,
-                                    env={**os.environ, "RINGKV_BIN": str(self._programs)}, timeout=seconds, check=False)
-        except subprocess.TimeoutExpired:
-            raise DemoError(f"{program.name} timed out after {seconds} s") from None
-        if result.returncode != 0:
-            last_lines = " ".join((result.stderr or result.stdout).strip().splitlines()[-5:])
-            raise DemoError(f"{program.name} exited with {result.returncode}: {last_lines}")
-        return result.stdout
+        self._programs.cluster(self._folder, verb, *words)
