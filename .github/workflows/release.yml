@@ -1,4 +1,4 @@
-# Tests a tagged commit, makes its release files, and keeps them with the run. It publishes nothing.
+# Tests a tagged commit, makes its release files, tests their programs, and keeps them with the run. It publishes nothing.
 name: release
 
 on:
@@ -11,7 +11,7 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 300
     container:
       # The Debian packages and the wheel depend on the libraries of the system that builds them.
       image: debian:12
@@ -33,6 +33,8 @@ jobs:
           init-shell: none
       - run: .ci/run
       - run: tools/release --arm64
+      # .ci/run has tested a build with less optimisation.
+      - run: tools/test --no-install --packaged --all
       # The GPL, the LGPL and the MPL require source code beside the tarball and the image.
       - run: tools/release --no-profile --arm64 sources
       - uses: actions/upload-artifact@v4

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import unittest
 
-from processes import Node, run, wait_until
+from processes import Node, need_preloading, run, wait_until
 
 LONG = bool(os.environ.get("RINGKV_LONG"))
 DONE, NOT_FOUND, FAILED, UNKNOWN = 0, 1, 3, 4
@@ -167,6 +167,7 @@ class FullDisk(unittest.TestCase):
 
 class FailedSync(unittest.TestCase):
     def test_a_put_whose_sync_failed_is_not_acknowledged_and_what_was_is_there(self):
+        need_preloading()
         with tempfile.TemporaryDirectory() as directory:
             source, shim, trigger = (pathlib.Path(directory) / name for name in ("shim.c", "shim.so", "trigger"))
             source.write_text(SHIM)

@@ -19,7 +19,8 @@ import time
 import unittest
 
 ROOT = pathlib.Path(__file__).parents[2]
-BIN = pathlib.Path(os.environ.get("RINGKV_BIN", pathlib.Path(__file__).parents[2] / "build/release/bin"))
+# `tools/test --packaged` sets the first variable, because ctest sets the second.
+BIN = pathlib.Path(os.environ.get("RINGKV_PACKAGED_BIN") or os.environ.get("RINGKV_BIN", ROOT / "build/release/bin"))
 NODE_MODULES = ROOT / "build/javascript/node_modules"  # NODE_PATH for the npm packages of tools/javascript
 WAIT_S = 60  # for anything; a sanitizer's build on a busy machine is slow
 LONG = bool(os.environ.get("RINGKV_LONG"))
@@ -30,6 +31,12 @@ ROUNDS_OFF = ("--anti-entropy-interval", "0s")
 HINTS_OFF = ("--hint-budget", "0")
 # For a kvctl that must not wait for its timeout. If it does, it outlasts WAIT_S and the test fails.
 LONG_TIMEOUT = ("--timeout", "10m")
+
+
+def need_preloading():
+    """Skips the test if kvnode is the tarball's static program, which ignores LD_PRELOAD."""
+    if b"INTERP" not in subprocess.run(["readelf", "--segments", BIN / "kvnode"], capture_output=True, check=True).stdout:
+        raise unittest.SkipTest("a static kvnode can't preload a library")
 
 
 def wait_until(condition, what, seconds=WAIT_S):

@@ -11,13 +11,14 @@ import urllib.error
 import urllib.request
 
 from disk_test import SHIM
-from processes import DONE, Cluster, Node, wait_converged, wait_until
+from processes import DONE, Cluster, Node, need_preloading, wait_converged, wait_until
 
 FLAGS = ("--partitions", "16")
 
 
 def with_hanging_disk(node):
     """Prepares the node's next start. Its syncs then hang while the returned file exists."""
+    need_preloading()
     shim, trigger = node.directory / "shim.so", node.directory / "hang"
     subprocess.run(["gcc", "-shared", "-fPIC", "-o", shim, "-xc", "-", "-ldl"], input=SHIM.encode(), check=True)
     node.variables.update(LD_PRELOAD=str(shim), HUNG_DISK=str(trigger))
