@@ -122,10 +122,11 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
       return puts_.start(arrival, std::move(put), bucket, std::move(place), scope, stamps_updates, outbox);
     }
     // Only the node that the client has asked tries the next owner.
+    bool tries_next = !is_forwarded;
+    if (planted(Plant::kRefuseWhenFull)) tries_next = false;
+    if (!tries_next) return environment_.refuse(arrival, put, place.tag, std::move(refused), outbox);
     declined.push_back(view.self());
     first = view.first_owner(place.partition, scope.site, declined);
-    if (is_forwarded) first.reset();
-    if (planted(Plant::kRefuseWhenFull)) first.reset();
   }
   if (first) return forwards_.start(arrival, {.body = std::move(put)}, *first, std::move(declined), outbox);
   if (refused.ok()) {
