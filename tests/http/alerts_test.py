@@ -19,19 +19,20 @@ def read_yaml(name):
 
 
 RULES = read_yaml("alerts.yml")["groups"][0]["rules"]
+RULE_TESTS = ("alerts_test.yml", "backup_alerts_test.yml")
 DASHBOARD = json.loads((MONITORING / "grafana.json").read_text())
 
 
 class Files(unittest.TestCase):
     def test_promtool_accepts_the_configuration_and_the_rules(self):
         for words in (("check", "config", MONITORING / "prometheus.yml"),
-                      ("test", "rules", MONITORING / "alerts_test.yml")):
+                      *(("test", "rules", MONITORING / name) for name in RULE_TESTS)):
             code, output = promtool(*words)
             self.assertEqual(code, 0, output)
 
     def test_each_alert_is_tested_firing_and_quiet(self):
         tested = {(check["alertname"], bool(check["exp_alerts"]))
-                  for test in read_yaml("alerts_test.yml")["tests"] for check in test["alert_rule_test"]}
+                  for name in RULE_TESTS for test in read_yaml(name)["tests"] for check in test["alert_rule_test"]}
         self.assertEqual(tested, {(rule["alert"], fires) for rule in RULES for fires in (True, False)})
 
     def test_each_alert_has_a_severity_a_summary_and_a_section_with_a_command(self):

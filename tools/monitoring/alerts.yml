@@ -1,5 +1,5 @@
 # Alert rules for ringkv. docs/monitoring.md has a section for each, which says what to run.
-# After a change, run `promtool test rules alerts_test.yml`.
+# After a change, run `promtool test rules *_test.yml`.
 groups:
   - name: ringkv
     rules:
