@@ -1,6 +1,6 @@
 """Takes a large cluster through its whole life, under a steady load whose acknowledged writes are checked.
 
-It loads three nodes with the default settings, so that each holds all --keys keys. The values are JSON of 100 bytes
+It loads three nodes with the default memory, so that each holds all --keys keys. The values are JSON of 100 bytes
 with an index, and every tenth key has a ttl. It then kills a node and lets it catch up, replaces one, adds one, makes a
 full and an incremental backup, restores them into three more nodes, scrubs, and drops the bucket. It prints a claim for
 each step, and at the end a table. The exit code is 0 if all claims hold. It needs about 1.5 GB of disk for each million
