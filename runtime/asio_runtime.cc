@@ -47,8 +47,8 @@ constexpr Duration kKeepSocketsFor = std::chrono::milliseconds(20);
 struct AsioRuntime::Impl {
   using Lock = std::unique_lock<std::mutex>;
   using Events = std::span<const SocketPoller::Event>;
-  // Who waits for the sockets, and runs the turns that they cause. In any state, a caller that finds the loop
-  // idle may also run one turn for its own task.
+  // This state names the thread that waits for the sockets and runs the turns that they cause. In any state,
+  // a caller that finds the loop idle may also run one turn for its own task.
   //
   // The loop's thread enters and leaves the last two states. Callers choose between the first two.
   enum class Runner : uint8_t {
