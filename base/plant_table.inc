@@ -608,6 +608,10 @@ RINGKV_PLANT(kIndexReadyEarly, "ready-early", "an index is ready before its last
              "simulation:IndexBuilds.AreReadyOnlyAfterTheirCommit")
 RINGKV_PLANT(kIndexKeepsDropped, "keep-dropped", "no check follows the drop of a partition",
              "simulation:IndexBuilds.CleanUpAfterADroppedPartition")
+RINGKV_PLANT(kIndexDoubtsNothing, "doubt-nothing", "a check looks nothing up where the sums differ",
+             "simulation:IndexBuilds.ReportTheCorrectionsOfAScrub")
+RINGKV_PLANT(kIndexSumsSkipWrites, "sums-skip-writes", "the sums of a check ignore the writes between its walks",
+             "simulation:IndexChecks.FollowWritesBetweenTheirSteps")
 RINGKV_PLANT(kIndexIgnoresDamage, "ignore-damage", "an index stays ready after a file was set aside",
              "simulation:IndexBuilds.BeginAgainAfterDamage")
 RINGKV_PLANT(kIndexCountsUnready, "count-unready", "a member answers while it builds",

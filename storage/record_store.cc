@@ -432,7 +432,7 @@ Commit RecordStore::take() {
   commit.listed.swap(open_listed_);
   commit.transient.swap(open_transient_);
   bucket_map_.on_batch_closed();
-  commit.drops_partition = !dropping_.empty();
+  for (const auto& [partition, batch] : dropping_) commit.dropped.push_back(partition);
   commit.bytes = under_way_bytes_ = commit.batch->bytes();
   return commit;
 }

@@ -62,7 +62,7 @@ struct Commit {
   std::vector<Token> tokens = {};                      // one for each of `keys`
   std::vector<std::string> storage_keys = {};          // the same, unless some were not kept
   ListedChanges listed = {};
-  bool drops_partition = false;
+  std::vector<Partition> dropped = {};  // in order
   std::vector<DueRecord> transient = {};
   // If this is set, it runs on the commit thread, and adds to the batch before that is written.
   std::function<Status(Engine&, Batch&)> complete = {};

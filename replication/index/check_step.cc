@@ -1,6 +1,7 @@
 #include "replication/index/check_step.h"
 
 #include <memory>
+#include <optional>
 
 #include "storage/record/storage_key.h"
 
@@ -13,15 +14,15 @@ constexpr size_t kBytesOfStep = size_t{512} << 10;
 // A look-up may have to wait for the disk, so it counts as this many bytes.
 constexpr size_t kBytesOfLookUp = size_t{1} << 10;
 
-class CheckStep {
+class StepReader {
  public:
-  CheckStep(Engine& engine, const IndexedBuckets& buckets, const CheckState& state, CheckFindings& findings)
-      : engine_(engine), buckets_(buckets), state_(state), findings_(findings) {}
+  StepReader(Engine& engine, const IndexedBuckets& buckets, const CheckStep& step, CheckFindings& findings)
+      : engine_(engine), buckets_(buckets), step_(step), findings_(findings) {}
 
-  Status run(const TokenRanges& ranges) {
-    const bool of_records = state_.walk == CheckWalk::kRecords;
-    const std::unique_ptr<Cursor> cursor = of_records ? seek_records(engine_, ranges, state_.position, "")
-                                                      : engine_.seek(Family::kIndexes, state_.position, "");
+  Status run() {
+    const bool of_records = step_.walk == CheckWalk::kRecords;
+    const std::unique_ptr<Cursor> cursor = of_records ? seek_records(engine_, step_.ranges, step_.from, "")
+                                                      : engine_.seek(Family::kIndexes, step_.from, "");
     for (; cursor->valid() && bytes_ < kBytesOfStep && findings_.suspects.size() < kSuspectsOfStep;
          cursor->next()) {
       count({.records = 1, .bytes = cursor->key().size() + cursor->value().size()});
@@ -33,6 +34,11 @@ class CheckStep {
   }
 
  private:
+  struct Target {
+    std::string_view bucket;
+    EntryTarget record;
+  };
+
   void count(const DiskWork& work) {
     findings_.work += work;
     bytes_ += work.bytes + work.seeks * kBytesOfLookUp;
@@ -45,7 +51,8 @@ class CheckStep {
     bytes_ += kBytesOfStep / kRecordsOfCheckStep;
     const DueEntries due(named->second, storage_key, record);
     for (const std::string& entry : due.entries) {
-      if (!state_.ready.contains(index_of_entry(entry))) continue;
+      if (step_.is_summing) findings_.sums.toggle(parts->token, entry);
+      if (step_.is_summing || !step_.ready.contains(index_of_entry(entry))) continue;
       std::string value;
       const Result<Lookup> found = engine_.get_in_passing(Family::kIndexes, entry, value);
       if (!found.ok()) return found.status();
@@ -56,37 +63,44 @@ class CheckStep {
   }
 
   Status check_entry(std::string_view entry) {
-    const std::string storage_key = storage_key_of(entry);
-    const Result<DueEntries> due = read_due_entries(engine_, buckets_, storage_key);
+    const std::optional<Target> target = target_of(entry);
+    if (step_.is_summing) {
+      if (target) findings_.sums.toggle(target->record.token, entry);
+      return {};
+    }
+    if (target && !contains_token(step_.ranges, target->record.token)) return {};
+    const std::string key =
+        target ? storage_key(target->record.token, target->bucket, target->record.key) : "";
+    const Result<DueEntries> due = read_due_entries(engine_, buckets_, key);
     if (!due.ok()) return due.status();
     count({.seeks = 1, .bytes = due->record_bytes});
-    if (!due->entries.contains(entry)) findings_.suspects.push_back({storage_key, std::string(entry)});
+    if (!due->entries.contains(entry)) findings_.suspects.push_back({key, std::string(entry)});
     return {};
   }
 
-  // Returns an empty key if the entry belongs to no index.
-  std::string storage_key_of(std::string_view entry) const {
+  // Returns nothing if the entry belongs to no index.
+  std::optional<Target> target_of(std::string_view entry) const {
     for (const auto& [stored_name, bucket] : buckets_) {
       for (const IndexDescription& index : bucket.indexes) {
-        if (const std::optional<EntryTarget> target = target_of_entry(index, entry))
-          return storage_key(target->token, stored_name, target->key);
+        if (const std::optional<EntryTarget> record = target_of_entry(index, entry))
+          return Target{stored_name, *record};
       }
     }
-    return {};
+    return std::nullopt;
   }
 
   Engine& engine_;
   const IndexedBuckets& buckets_;
-  const CheckState& state_;
+  const CheckStep& step_;
   CheckFindings& findings_;
   size_t bytes_ = 0;
 };
 
 }  // namespace
 
-Status run_check_step(Engine& engine, const IndexedBuckets& buckets, const CheckState& state,
-                      const TokenRanges& ranges, CheckFindings& findings) {
-  return CheckStep(engine, buckets, state, findings).run(ranges);
+Status run_check_step(Engine& engine, const IndexedBuckets& buckets, const CheckStep& step,
+                      CheckFindings& findings) {
+  return StepReader(engine, buckets, step, findings).run();
 }
 
 }  // namespace ringkv

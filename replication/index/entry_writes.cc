@@ -1,5 +1,9 @@
 #include "replication/index/entry_writes.h"
 
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
 #include "base/plants.h"
 #include "storage/record/storage_key.h"
 
@@ -42,6 +46,13 @@ void renew_entries(const DueEntries& before, const DueEntries& after, IndexBatch
   }
 }
 
+void list_changed(Token token, const DueEntries& before, const DueEntries& after, IndexBatch& work) {
+  std::vector<std::string> entries;
+  std::set_symmetric_difference(before.entries.begin(), before.entries.end(), after.entries.begin(),
+                                after.entries.end(), std::back_inserter(entries));
+  for (std::string& entry : entries) work.changed.push_back({token, std::move(entry)});
+}
+
 Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
   for (const auto& [storage_key, change] : work.changes) {
     const auto named = work.buckets->find(bucket_in(storage_key));
@@ -52,6 +63,7 @@ Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
     if (!before.ok()) return before.status();
     const DueEntries after = change.bytes ? DueEntries(bucket, storage_key, *change.bytes) : DueEntries();
     renew_entries(*before, after, work, batch);
+    if (work.wants_changed) list_changed(token_at(storage_key), *before, after, work);
     for (const IndexDescription& index : bucket.indexes) {
       BuildState& state = work.states.at(index.id);
       bool is_ahead_of_walk = !state.has_counted(storage_key);

@@ -10,6 +10,7 @@
 
 #include "replication/index/build_step.h"
 #include "replication/index/entries.h"
+#include "replication/index/entry_sums.h"
 #include "storage/commit_signal.h"
 #include "storage/record_store.h"
 
@@ -29,10 +30,12 @@ struct IndexBatch {
   std::optional<BuildStep> step = {};
   BuildStates states = {};  // It has all indexes of the buckets of the changes and of the step.
   uint64_t generation = 0;
+  bool wants_changed = false;
 
   // The commit thread sets these, and updates `states`.
-  uint64_t corrections = 0;             // the suspects that were wrong
-  std::vector<std::string> added = {};  // new entries, except those of builds
+  uint64_t corrections = 0;               // the suspects that were wrong
+  std::vector<std::string> added = {};    // new entries, except those of builds
+  std::vector<EntryChange> changed = {};  // by writes; it stays empty without `wants_changed`
   Status step_status = {};
   // It is set before the batch is written. From then on, the loop may read `added`.
   CommitSignal complete = {};

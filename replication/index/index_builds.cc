@@ -177,7 +177,7 @@ void IndexBuilds::on_batch_closed(const Commit& commit, IndexBatch& batch) {
   if (batch.step) add_states_of(batch.step->bucket);
   for (const auto& [storage_key, change] : batch.changes) add_states_of(bucket_in(storage_key));
   if (planted(Plant::kIndexCountsDropped)) return;
-  if (!commit.drops_partition) return;
+  if (commit.dropped.empty()) return;
   for (const auto& [index, build] : builds_)
     batch.states.try_emplace(index, build.state).first->second.is_outdated = true;
 }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/check.h"
 #include "base/plants.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
@@ -31,9 +32,13 @@ IndexCheck::IndexCheck(const Parts& parts, SavedIndexes saved)
     : parts_(parts),
       state_(saved.check.value_or(CheckState())),
       builds_(parts.view, parts.store, parts.puts_refused, saved.generation) {
+  if (state_.walk != CheckWalk::kNone) doubted_ = {kAllTokens};
+  if (state_.then != CheckWalk::kNone) doubted_next_ = {kAllTokens};
+  if (state_.walk == CheckWalk::kRecords && state_.position.empty()) sums_.emplace();
   adopt_indexes(std::move(saved.builds));
   // After damage, older entries may be back.
   if (saved.check || builds_.all().empty()) return;
+  doubted_next_ = {kAllTokens};
   ask_for(CheckWalk::kEntries);
   is_repairing_ = true;
   builds_.set_repairing();
@@ -77,7 +82,11 @@ void IndexCheck::adopt_indexes(BuildStates saved) {
     builds_.drop(id);
   }
   ++restarts_;
-  if (builds_.all().empty()) state_ = {};
+  if (builds_.all().empty()) {
+    state_ = {};
+    sums_.reset();
+    doubted_ = doubted_next_ = {};
+  }
   save();
 }
 
@@ -88,6 +97,10 @@ void IndexCheck::begin(CheckWalk walk) {
   records_walked_ = 0;
   is_repairing_ = false;
   if (state_.then <= walk) state_.then = CheckWalk::kNone;
+  sums_.reset();
+  if (walk == CheckWalk::kRecords) sums_.emplace();
+  if (walk == CheckWalk::kEntries) doubted_ = union_of(doubted_, std::exchange(doubted_next_, {}));
+  if (walk == CheckWalk::kNone) doubted_.clear();
 }
 
 // A walk under way is finished first, so that a long ring change can't keep a check from ending.
@@ -115,18 +128,23 @@ void IndexCheck::stop() {
 void IndexCheck::on_batch_closed(Commit& commit) {
   if (builds_.all().empty()) return;
   // No range covers the entries of a partition, so only a walk finds them.
-  bool leaves_stray_entries = commit.drops_partition;
+  bool leaves_stray_entries = !commit.dropped.empty();
   if (planted(Plant::kIndexKeepsDropped)) leaves_stray_entries = false;
   if (leaves_stray_entries) {
+    TokenRanges dropped;
+    for (const Partition partition : commit.dropped)
+      append_range(tokens_of_partition(partition, parts_.view.ring().partitions()), dropped);
+    doubted_next_ = union_of(doubted_next_, dropped);
     ask_for(CheckWalk::kEntries);
     commit.batch->put(Family::kMeta, kIndexStateKey, encode_check_state(state_));
     awaited_ = commit.number;
   }
   if (planted(Plant::kIndexEntriesLater)) delay_changes(commit);
-  if (commit.listed.empty() && suspects_.empty() && !builds_.has_waiting_step() && !commit.drops_partition)
+  if (commit.listed.empty() && suspects_.empty() && !builds_.has_waiting_step() && commit.dropped.empty())
     return;
   under_way_ = std::make_shared<IndexBatch>(IndexBatch{
       .buckets = buckets_, .suspects = std::exchange(suspects_, {}), .changes = std::move(commit.listed)});
+  under_way_->wants_changed = sums_.has_value();
   builds_.on_batch_closed(commit, *under_way_);
   commit.complete = [work = under_way_](Engine& engine, Batch& batch) {
     return complete_batch(engine, *work, batch);
@@ -145,6 +163,9 @@ std::vector<std::string> IndexCheck::on_committed(BatchNumber batch) {
   const std::shared_ptr<IndexBatch> work = std::move(under_way_);
   if (work == nullptr) return {};
   corrections_ += work->corrections;
+  if (sums_) {
+    for (const EntryChange& change : work->changed) sums_->on_committed(change);
+  }
   if (builds_.on_committed(*work)) save();
   return std::move(work->added);
 }
@@ -203,35 +224,43 @@ std::vector<TaskProgress> IndexCheck::describe() const {
   if (state_.walk == CheckWalk::kNone) return {};
   uint64_t entries = 0;
   for (const auto& [id, build] : builds_.all()) entries += build.counts().keys - build.counts().skipped;
-  const bool of_records = state_.walk == CheckWalk::kRecords;
-  const double share_done = of_records ? std::ldexp(static_cast<double>(token_at(state_.position)), -64)
+  const bool of_records = present_walk() == CheckWalk::kRecords;
+  const double share_done = of_records ? std::ldexp(static_cast<double>(token_at(present_position())), -64)
                                        : static_cast<double>(records_walked_) /
                                              static_cast<double>(std::max(entries, records_walked_ + 1));
   return {{.kind = "index-check",
-           .subject = of_records ? "records" : "entries",
+           .subject = cat(sums_ ? "sums of " : "", of_records ? "records" : "entries"),
            .share_done = share_done,
            .bytes_read = bytes_read(),
            .is_blocked = !parts_.puts_refused.empty()}};
 }
 
+CheckStep IndexCheck::next_step() const {
+  CheckStep step{.walk = present_walk(),
+                 .from = present_position(),
+                 .is_summing = sums_.has_value(),
+                 .ranges = sums_ ? TokenRanges{kAllTokens} : doubted_};
+  if (step.walk != CheckWalk::kRecords) return step;
+  for (const auto& [id, counts] : state_.ready) step.ready.insert(id);
+  std::vector<std::string> names;
+  for (const auto& [stored_name, bucket] : *buckets_) names.push_back(stored_name);
+  const MapSearch search{
+      .buckets = names, .from = token_at(step.from), .records_wanted = kRecordsOfCheckStep + 1};
+  step.ranges = intersection(step.ranges, parts_.store.bucket_map().find(search));
+  return step;
+}
+
 void IndexCheck::step(Moment /*moment*/, MessageOutbox& outbox) {
   is_stepping_ = true;
   const auto findings = std::make_shared<CheckFindings>();
-  TokenRanges ranges;
-  if (state_.walk == CheckWalk::kRecords) {
-    std::vector<std::string> names;
-    for (const auto& [stored_name, bucket] : *buckets_) names.push_back(stored_name);
-    ranges = parts_.store.bucket_map().find(
-        {.buckets = names, .from = token_at(state_.position), .records_wanted = kRecordsOfCheckStep + 1});
-  }
-  const auto work = [buckets = buckets_, state = state_, ranges = std::move(ranges),
-                     findings](Engine& engine) {
-    return run_check_step(engine, *buckets, state, ranges, *findings);
+  const auto work = [buckets = buckets_, step = next_step(), findings](Engine& engine) {
+    return run_check_step(engine, *buckets, step, *findings);
   };
   const auto then = [this, findings, restarts = restarts_](const Status& status, Moment moment,
                                                            MessageOutbox&) {
     is_stepping_ = false;
     count_work(findings->work);
+    look_ups_ += findings->work.seeks;
     if (!status.ok()) paused_until_ = moment.now + kPauseAfterFailedStep;
     if (status.ok() && restarts == restarts_ && !is_stopped_) on_step(std::move(*findings), moment);
   };
@@ -240,16 +269,27 @@ void IndexCheck::step(Moment /*moment*/, MessageOutbox& outbox) {
 
 // The suspects and the new position go into the same batch.
 void IndexCheck::on_step(CheckFindings findings, Moment moment) {
-  suspects_ = std::move(findings.suspects);
   records_walked_ += findings.work.records;
+  if (sums_) return on_summing_step(std::move(findings));
+  suspects_ = std::move(findings.suspects);
   state_.position = std::move(findings.next);
   if (state_.position.empty() && state_.walk == CheckWalk::kRecords) {
     state_.checked_ms = milliseconds(moment.wall_now);
     begin(CheckWalk::kEntries);
   } else if (state_.position.empty()) {
+    doubted_.clear();
     begin(state_.then);
   }
   save();
+}
+
+void IndexCheck::on_summing_step(CheckFindings findings) {
+  CHECK(sums_ && findings.suspects.empty());
+  if (findings.next.empty()) records_walked_ = 0;
+  sums_->on_step(findings.sums, std::move(findings.next));
+  if (sums_->walk() != CheckWalk::kNone) return;
+  doubted_ = sums_->doubted();
+  sums_.reset();
 }
 
 const IndexDescription* IndexCheck::find(uint64_t index) const {
@@ -294,6 +334,8 @@ void IndexCheck::add_to(Metrics& metrics) const {
                 "1 while the node builds, cleans or verifies its indexes.");
   metrics.counter("indexes.corrections", corrections_,
                   "Index entries that a check has found missing or stray.");
+  metrics.counter("indexes.check_lookups", look_ups_,
+                  "Keys and entries that checks have looked up one by one.");
 }
 
 }  // namespace ringkv

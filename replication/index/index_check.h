@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -72,12 +73,21 @@ class IndexCheck final : public ProtocolCore, public Task {
   void save();
   void delay_changes(Commit& commit);
   void reclaim_dropped(MessageOutbox& outbox);
+  CheckWalk present_walk() const { return sums_ ? sums_->walk() : state_.walk; }
+  const std::string& present_position() const { return sums_ ? sums_->position() : state_.position; }
+  CheckStep next_step() const;
   void on_step(CheckFindings findings, Moment moment);
+  void on_summing_step(CheckFindings findings);
 
   const Parts parts_;
   std::shared_ptr<const IndexedBuckets> buckets_;  // Workers and the commit thread share it.
   CheckState state_;                               // as staged
   IndexBuilds builds_;
+  // A whole check begins with these. They aren't saved, so after a restart they begin anew.
+  std::optional<EntrySums> sums_;
+  // The walks look up only the keys with these tokens. They aren't saved, so after a restart all are doubted.
+  TokenRanges doubted_;
+  TokenRanges doubted_next_;            // for the walk that follows
   std::vector<IndexSuspect> suspects_;  // They go into the open batch.
   std::set<uint64_t> dropped_;          // These indexes have yet to give their disk space back.
   BatchNumber awaited_ = 0;             // The next step waits for this batch.
@@ -91,6 +101,7 @@ class IndexCheck final : public ProtocolCore, public Task {
   std::shared_ptr<IndexBatch> under_way_;  // It belongs to the commit thread until the commit.
   ListedChanges delayed_;                  // only for a planted fault
   uint64_t corrections_ = 0;
+  uint64_t look_ups_ = 0;
 };
 
 }  // namespace ringkv

@@ -1,6 +1,7 @@
 #include "storage/buckets/token_ranges.h"
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 #include <string>
 #include <utility>
@@ -85,6 +86,15 @@ TokenRanges intersection(const TokenRanges& one, const TokenRanges& other) {
       append_range({std::max(range.first, at->first), std::min(range.last, at->last)}, both);
   }
   return both;
+}
+
+TokenRanges union_of(const TokenRanges& one, const TokenRanges& other) {
+  TokenRanges all;
+  std::merge(one.begin(), one.end(), other.begin(), other.end(), std::back_inserter(all),
+             [](const TokenRange& a, const TokenRange& b) { return a.first < b.first; });
+  TokenRanges either;
+  for (const TokenRange& range : all) append_range(range, either);
+  return either;
 }
 
 TokenRanges whole_leaves(const TokenRanges& ranges, uint32_t partitions) {

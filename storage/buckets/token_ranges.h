@@ -33,6 +33,8 @@ bool contains_token(const TokenRanges& ranges, Token token);
 
 TokenRanges intersection(const TokenRanges& one, const TokenRanges& other);
 
+TokenRanges union_of(const TokenRanges& one, const TokenRanges& other);
+
 // Widens each range to the Merkle leaves that it touches.
 TokenRanges whole_leaves(const TokenRanges& ranges, uint32_t partitions);
 

@@ -45,6 +45,11 @@ TEST(TokenRanges, JoinRangesThatTouchOrOverlap) {
   EXPECT_FALSE(contains_token(ranges, 6));
 }
 
+TEST(TokenRanges, FormAUnion) {
+  EXPECT_EQ(union_of({{0, 3}, {8, 9}}, {{2, 5}, {20, kLastToken}}),
+            (TokenRanges{{0, 5}, {8, 9}, {20, kLastToken}}));
+}
+
 TEST(TokenRanges, CoverPartitionsAndLeavesExactly) {
   constexpr Token kLeaf = Token{1} << 55;
 
