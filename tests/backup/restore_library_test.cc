@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "client/backup/format/key_index.h"
 #include "client/backup/request_retry.h"
+#include "client/backup/restore/key_indexer.h"
 #include "ringkv/backup.h"
 #include "ringkv/db.h"
 
@@ -92,6 +92,33 @@ TEST_F(EmbeddedRestore, KeepsWhatAClientWritesToAConsistentBucketMeanwhile) {
   EXPECT_GE(report.skipped, 2U);
   EXPECT_EQ(report.written + report.skipped, 3U);
   EXPECT_EQ(compare_backup(*db_, backups)->different, report.skipped);
+}
+
+TEST_F(EmbeddedRestore, IndexesARenamedBucketInOneReadingOfTheBackup) {
+  constexpr uint64_t kMany = 5000;  // Each span has two chunks in the temporary file.
+  ASSERT_TRUE(Admin(*db_).create_bucket({.name = "many"}).ok());
+  std::vector<PutEntry> entries;
+  for (uint64_t i = 0; i < kMany; ++i) entries.push_back({.key = std::to_string(i), .value = "milk"});
+  db_->put_many(entries, {.bucket = "many"});
+  const std::string id = create_backup(*db_, backups_)->backup.id;
+  const backup::Chain chain =
+      *backup::read_chain(*backup::Directory::open(backups_, backup::Directory::Access::kRead), id);
+  const backup::Selection selection{.buckets = {{"many", "renamed"}}};
+  const std::vector<backup::TokenSpan> spans = {{0, UINT64_MAX / 2}, {UINT64_MAX / 2 + 1, UINT64_MAX}};
+  uint64_t keys_read = 0;
+  const BackupProgressCallback count = [&keys_read](const BackupProgress&) { return ++keys_read > 0; };
+
+  backup::KeyIndexer indexer(chain, selection, spans, count);
+
+  for (const backup::TokenSpan& span : spans) {
+    backup::KeyIndex index = *indexer.index_of(span);
+    EXPECT_EQ(keys_read, kMany);
+    for (const PutEntry& entry : entries) {
+      const uint64_t token = selection.separators.token_of("renamed", entry.key);
+      ASSERT_EQ(index.find(token, "renamed", entry.key) != nullptr,
+                span.first <= token && token <= span.last);
+    }
+  }
 }
 
 TEST(KeyIndex, SpansCoverEveryTokenOnce) {

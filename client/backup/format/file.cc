@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <optional>
 #include <system_error>
 
@@ -41,6 +42,15 @@ Result<File> File::create(const std::string& path) {
   return File(descriptor, path);
 }
 
+Result<File> File::create_temporary() {
+  const char* folder = ::secure_getenv("TMPDIR");
+  std::string path = cat(folder != nullptr && *folder != '\0' ? folder : "/tmp", "/ringkv-XXXXXX");
+  const int descriptor = ::mkostemp(path.data(), O_CLOEXEC);
+  if (descriptor < 0) return file_error("create the temporary file", path, errno);
+  ::unlink(path.c_str());
+  return File(descriptor, path);
+}
+
 Result<size_t> File::read(char* buffer, size_t bytes_max) {
   while (true) {
     const ssize_t bytes = ::read(descriptor(), buffer, bytes_max);
@@ -48,6 +58,12 @@ Result<size_t> File::read(char* buffer, size_t bytes_max) {
     if (errno == EIO) return corruption("the disk can't read it");
     if (errno != EINTR) return file_error("read", path_, errno);
   }
+}
+
+Status File::read_at(off_t position, char* buffer, size_t bytes) {
+  const ssize_t found = ::pread(descriptor(), buffer, bytes, position);
+  if (found == static_cast<ssize_t>(bytes)) return {};
+  return file_error("read", path_, found < 0 ? errno : EIO);
 }
 
 Status File::write(std::string_view bytes) {

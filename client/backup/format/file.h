@@ -1,6 +1,8 @@
 // Files whose errors name the path and the cause.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -22,6 +24,8 @@ class File {
   static Result<File> open(const std::string& path);
   // Makes an empty file with mode 0600, in place of any that exists.
   static Result<File> create(const std::string& path);
+  // Makes an empty file in TMPDIR or /tmp, for writing and reading. It disappears when it is closed.
+  static Result<File> create_temporary();
 
   File(int descriptor, std::string path) : descriptor_(descriptor), path_(std::move(path)) {}
 
@@ -29,6 +33,8 @@ class File {
 
   // Returns 0 at the end.
   Result<size_t> read(char* buffer, size_t bytes_max);
+  // Reads exactly so many bytes that write() has written.
+  Status read_at(off_t position, char* buffer, size_t bytes);
   Status write(std::string_view bytes);
   Status sync();
 

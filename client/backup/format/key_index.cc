@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <tuple>
+#include <utility>
 
 #include "base/requests/whole_key_codec.h"
 #include "ringkv/token.h"
@@ -42,23 +43,14 @@ std::vector<TokenSpan> KeyIndex::spans_for(const Chain& chain) {
   return spans;
 }
 
-Result<KeyIndex> KeyIndex::build(const Chain& chain, const Selection& selection, const TokenSpan& span,
-                                 const BackupProgressCallback& on_progress) {
-  KeyIndex index;
-  BackupProgress progress{.phase = "indexing"};
-  const Status walked = walk_selection(chain, selection, span, [&](const SelectedKey& selected) {
-    const WholeKey& whole = selected.whole;
-    if (!whole.siblings.empty()) {
-      index.entries_.push_back({selected.token, name_hash_of(selected.bucket, whole.key),
-                                content_hash_of(whole), earliest_expiry_of(whole)});
-    }
-    progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(whole),
-                selected.share_done};
-    return !on_progress || on_progress(progress) ? Status() : stopped_by_caller();
-  });
-  if (!walked.ok()) return walked;
-  std::sort(index.entries_.begin(), index.entries_.end(), is_indexed_before);
-  return index;
+KeyIndex::Entry KeyIndex::entry_of(const SelectedKey& selected) {
+  const WholeKey& whole = selected.whole;
+  return {selected.token, name_hash_of(selected.bucket, whole.key), content_hash_of(whole),
+          earliest_expiry_of(whole)};
+}
+
+KeyIndex::KeyIndex(std::vector<Entry> entries) : entries_(std::move(entries)) {
+  std::sort(entries_.begin(), entries_.end(), is_indexed_before);
 }
 
 KeyIndex::Entry* KeyIndex::find(uint64_t token, const std::string& bucket, const std::string& key) {

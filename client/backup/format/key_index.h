@@ -29,9 +29,9 @@ class KeyIndex {
   // Divides all tokens into equal spans, each of which has at most about a million of the backup's keys.
   static std::vector<TokenSpan> spans_for(const Chain& chain);
 
-  // Leaves out keys that have expired.
-  static Result<KeyIndex> build(const Chain& chain, const Selection& selection, const TokenSpan& span,
-                                const BackupProgressCallback& on_progress);
+  static Entry entry_of(const SelectedKey& selected);
+
+  explicit KeyIndex(std::vector<Entry> entries);
 
   // Returns null if the backup doesn't have the key.
   Entry* find(uint64_t token, const std::string& bucket, const std::string& key);

@@ -3,7 +3,7 @@
 
 #include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
-#include "client/backup/format/key_index.h"
+#include "client/backup/restore/key_indexer.h"
 #include "ringkv/backup.h"
 
 namespace ringkv::backup {
@@ -23,8 +23,9 @@ class ClusterComparison {
         report_(report) {}
 
   Status run() {
+    KeyIndexer indexer(chain_, selection_, spans_, options_.on_progress);
     for (const TokenSpan& span : spans_) {
-      Result<KeyIndex> index = KeyIndex::build(chain_, selection_, span, options_.on_progress);
+      Result<KeyIndex> index = indexer.index_of(span);
       if (!index.ok()) return index.status();
       for (const SurveyedBucket& bucket : buckets_) {
         if (Status status = compare_bucket(bucket.settings.name, span, *index); !status.ok()) return status;

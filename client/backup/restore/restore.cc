@@ -11,7 +11,7 @@
 #include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
 #include "client/backup/clock_checks.h"
-#include "client/backup/format/key_index.h"
+#include "client/backup/restore/key_indexer.h"
 #include "client/backup/restore/restore_buckets.h"
 #include "client/backup/restore/restore_journal.h"
 #include "client/backup/restore/restore_writer.h"
@@ -220,8 +220,9 @@ class RestoreRun {
     const auto parts = static_cast<double>(spans.size() * existing_.size());
     double parts_done = 0;
     BackupProgress progress{.phase = phase};
+    KeyIndexer indexer(chain_, selection_, spans, options_.on_progress);
     for (const TokenSpan& span : spans) {
-      Result<KeyIndex> index = KeyIndex::build(chain_, selection_, span, options_.on_progress);
+      Result<KeyIndex> index = indexer.index_of(span);
       if (!index.ok()) return index.status();
       for (const auto& bucket : existing_) {
         ExportOptions keys = keys_of(bucket.first, span);

@@ -117,9 +117,13 @@ void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selectio
   selection.separators.add(cluster.buckets);
 }
 
+bool changes_tokens(const Chain& chain, const Selection& selection) {
+  return !moved_buckets(chain, selection).empty();
+}
+
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit) {
-  const TokenSpan read = moved_buckets(chain, selection).empty() ? span : TokenSpan{};
+  const TokenSpan read = changes_tokens(chain, selection) ? TokenSpan{} : span;
   SelectionReader reader(chain, selection, span, slice_of(read.first), slice_of(read.last));
   while (true) {
     Result<std::optional<SelectedKey>> key = reader.next();

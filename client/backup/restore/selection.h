@@ -38,6 +38,9 @@ std::vector<SurveyedBucket> target_buckets(const Manifest& manifest, const Selec
 // separator.
 void aim_at(const Survey& cluster, const Manifest& manifest, Selection& selection);
 
+// Whether some selected keys have other tokens in the cluster than in the backup.
+bool changes_tokens(const Chain& chain, const Selection& selection);
+
 struct SelectedKey {
   std::string bucket;     // in the cluster
   uint64_t token = 0;     // in the cluster
