@@ -13,7 +13,8 @@ namespace ringkv {
 
 inline constexpr std::string_view kIndexStateKey = "indexes";  // in Family::kMeta
 
-// A check walks the records for missing entries, and then the entries for stray ones.
+// A check walks the records for missing entries, and then the entries for stray ones. While it computes
+// its sums (entry_sums.h), the saved state is the beginning of kRecords.
 enum class CheckWalk : uint8_t { kNone = 0, kEntries = 1, kRecords = 2 };
 
 struct IndexCounts {

@@ -19,7 +19,7 @@ inline constexpr size_t kRecordsOfCheckStep = 1024;
 struct CheckStep {
   CheckWalk walk = CheckWalk::kNone;
   std::string from = {};
-  bool is_summing = false;  // It only hashes the entries, and looks nothing up.
+  bool is_summing = false;  // The step only hashes the entries, and looks nothing up.
   // A walk of the records reads only these ranges. A walk of the entries looks up only the records in them.
   TokenRanges ranges = {};
   std::set<uint64_t> ready = {};  // Only these indexes can lack an entry.

@@ -37,8 +37,8 @@ void EntrySums::on_committed(const EntryChange& change) {
   CHECK(walk_ != CheckWalk::kNone);
   if (planted(Plant::kIndexSumsSkipWrites)) return;
   const bool is_seen_by_one_walk =
-      walk_ == CheckWalk::kRecords ? change.token < token_at(position_) : change.entry >= position_;
-  if (is_seen_by_one_walk) sums_.toggle(change.token, change.entry);
+      walk_ == CheckWalk::kRecords ? change.storage_key < position_ : change.entry >= position_;
+  if (is_seen_by_one_walk) sums_.toggle(token_at(change.storage_key), change.entry);
 }
 
 TokenRanges EntrySums::doubted() const {

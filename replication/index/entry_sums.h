@@ -1,8 +1,8 @@
-// Compares the entries that a member's records should have with those that it stores, without one look-up.
+// Compares the entries that a member's records should have with those that it stores, without any look-up.
 // One walk hashes the due entries, and a second walk hashes the stored ones. The hashes of equal entries
 // cancel out, so only the parts of the ring in which something remains need look-ups.
 //
-// A write that races with a step may be counted wrongly. That raises a needless doubt, but hides no fault,
+// A write that races with a step may be counted wrongly. That causes needless look-ups, but hides no fault,
 // because the write has made its own entries right.
 #pragma once
 
@@ -31,7 +31,7 @@ class TokenSums {
 
 // A write has added or removed this entry.
 struct EntryChange {
-  Token token = 0;
+  std::string storage_key;
   std::string entry;
 };
 

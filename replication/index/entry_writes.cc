@@ -46,11 +46,12 @@ void renew_entries(const DueEntries& before, const DueEntries& after, IndexBatch
   }
 }
 
-void list_changed(Token token, const DueEntries& before, const DueEntries& after, IndexBatch& work) {
+void list_changed_entries(const std::string& storage_key, const DueEntries& before, const DueEntries& after,
+                          IndexBatch& work) {
   std::vector<std::string> entries;
   std::set_symmetric_difference(before.entries.begin(), before.entries.end(), after.entries.begin(),
                                 after.entries.end(), std::back_inserter(entries));
-  for (std::string& entry : entries) work.changed.push_back({token, std::move(entry)});
+  for (std::string& entry : entries) work.changed_entries.push_back({storage_key, std::move(entry)});
 }
 
 Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
@@ -63,7 +64,7 @@ Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
     if (!before.ok()) return before.status();
     const DueEntries after = change.bytes ? DueEntries(bucket, storage_key, *change.bytes) : DueEntries();
     renew_entries(*before, after, work, batch);
-    if (work.wants_changed) list_changed(token_at(storage_key), *before, after, work);
+    if (work.lists_changed_entries) list_changed_entries(storage_key, *before, after, work);
     for (const IndexDescription& index : bucket.indexes) {
       BuildState& state = work.states.at(index.id);
       bool is_ahead_of_walk = !state.has_counted(storage_key);

@@ -30,12 +30,12 @@ struct IndexBatch {
   std::optional<BuildStep> step = {};
   BuildStates states = {};  // It has all indexes of the buckets of the changes and of the step.
   uint64_t generation = 0;
-  bool wants_changed = false;
+  bool lists_changed_entries = false;
 
   // The commit thread sets these, and updates `states`.
-  uint64_t corrections = 0;               // the suspects that were wrong
-  std::vector<std::string> added = {};    // new entries, except those of builds
-  std::vector<EntryChange> changed = {};  // by writes; it stays empty without `wants_changed`
+  uint64_t corrections = 0;                       // the suspects that were wrong
+  std::vector<std::string> added = {};            // new entries, except those of builds
+  std::vector<EntryChange> changed_entries = {};  // by writes
   Status step_status = {};
   // It is set before the batch is written. From then on, the loop may read `added`.
   CommitSignal complete = {};

@@ -32,9 +32,9 @@ IndexCheck::IndexCheck(const Parts& parts, SavedIndexes saved)
     : parts_(parts),
       state_(saved.check.value_or(CheckState())),
       builds_(parts.view, parts.store, parts.puts_refused, saved.generation) {
+  // Interrupted sums don't begin anew, because a check must end even if every boot is short.
   if (state_.walk != CheckWalk::kNone) doubted_ = {kAllTokens};
   if (state_.then != CheckWalk::kNone) doubted_next_ = {kAllTokens};
-  if (state_.walk == CheckWalk::kRecords && state_.position.empty()) sums_.emplace();
   adopt_indexes(std::move(saved.builds));
   // After damage, older entries may be back.
   if (saved.check || builds_.all().empty()) return;
@@ -144,7 +144,7 @@ void IndexCheck::on_batch_closed(Commit& commit) {
     return;
   under_way_ = std::make_shared<IndexBatch>(IndexBatch{
       .buckets = buckets_, .suspects = std::exchange(suspects_, {}), .changes = std::move(commit.listed)});
-  under_way_->wants_changed = sums_.has_value();
+  under_way_->lists_changed_entries = sums_.has_value();
   builds_.on_batch_closed(commit, *under_way_);
   commit.complete = [work = under_way_](Engine& engine, Batch& batch) {
     return complete_batch(engine, *work, batch);
@@ -164,7 +164,7 @@ std::vector<std::string> IndexCheck::on_committed(BatchNumber batch) {
   if (work == nullptr) return {};
   corrections_ += work->corrections;
   if (sums_) {
-    for (const EntryChange& change : work->changed) sums_->on_committed(change);
+    for (const EntryChange& change : work->changed_entries) sums_->on_committed(change);
   }
   if (builds_.on_committed(*work)) save();
   return std::move(work->added);

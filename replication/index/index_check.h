@@ -83,9 +83,9 @@ class IndexCheck final : public ProtocolCore, public Task {
   std::shared_ptr<const IndexedBuckets> buckets_;  // Workers and the commit thread share it.
   CheckState state_;                               // as staged
   IndexBuilds builds_;
-  // A whole check begins with these. They aren't saved, so after a restart they begin anew.
-  std::optional<EntrySums> sums_;
-  // The walks look up only the keys with these tokens. They aren't saved, so after a restart all are doubted.
+  std::optional<EntrySums> sums_;  // A whole check computes these first.
+  // The walks look up only the keys in these ranges. The ranges aren't saved, so a restart widens them to
+  // all.
   TokenRanges doubted_;
   TokenRanges doubted_next_;            // for the walk that follows
   std::vector<IndexSuspect> suspects_;  // They go into the open batch.

@@ -111,7 +111,7 @@ TEST_F(EmbeddedRestore, IndexesARenamedBucketInOneReadingOfTheBackup) {
   backup::KeyIndexer indexer(chain, selection, spans, count);
 
   for (const backup::TokenSpan& span : spans) {
-    backup::KeyIndex index = *indexer.index_of(span);
+    backup::KeyIndex index = *indexer.next();
     EXPECT_EQ(keys_read, kMany);
     for (const PutEntry& entry : entries) {
       const uint64_t token = selection.separators.token_of("renamed", entry.key);

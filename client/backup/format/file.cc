@@ -46,7 +46,10 @@ Result<File> File::create_temporary() {
   const char* folder = ::secure_getenv("TMPDIR");
   std::string path = cat(folder != nullptr && *folder != '\0' ? folder : "/tmp", "/ringkv-XXXXXX");
   const int descriptor = ::mkostemp(path.data(), O_CLOEXEC);
-  if (descriptor < 0) return file_error("create the temporary file", path, errno);
+  if (descriptor < 0) {
+    const Status failure = file_error("create", path, errno);
+    return unavailable(cat(failure.message(), "; set TMPDIR to a writable directory"));
+  }
   ::unlink(path.c_str());
   return File(descriptor, path);
 }

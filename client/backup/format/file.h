@@ -33,7 +33,7 @@ class File {
 
   // Returns 0 at the end.
   Result<size_t> read(char* buffer, size_t bytes_max);
-  // Reads exactly so many bytes that write() has written.
+  // Reads exactly `bytes` bytes at `position`, or fails.
   Status read_at(off_t position, char* buffer, size_t bytes);
   Status write(std::string_view bytes);
   Status sync();

@@ -25,7 +25,7 @@ class ClusterComparison {
   Status run() {
     KeyIndexer indexer(chain_, selection_, spans_, options_.on_progress);
     for (const TokenSpan& span : spans_) {
-      Result<KeyIndex> index = indexer.index_of(span);
+      Result<KeyIndex> index = indexer.next();
       if (!index.ok()) return index.status();
       for (const SurveyedBucket& bucket : buckets_) {
         if (Status status = compare_bucket(bucket.settings.name, span, *index); !status.ok()) return status;

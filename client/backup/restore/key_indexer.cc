@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "base/check.h"
@@ -11,25 +12,28 @@ namespace {
 
 constexpr size_t kEntriesOfChunk = 1024;
 constexpr size_t kBytesOfChunk = kEntriesOfChunk * sizeof(KeyIndex::Entry);
+static_assert(std::is_trivially_copyable_v<KeyIndex::Entry>);
 
 }  // namespace
 
-Result<KeyIndex> KeyIndexer::index_of(const TokenSpan& span) {
+Result<KeyIndex> KeyIndexer::next() {
+  CHECK(next_ < spans_.size());
+  const size_t number = next_++;
   if (spans_.size() == 1 || !changes_tokens(chain_, selection_)) {
     Entries entries;
-    const Status walked = walk(span, [&entries](const KeyIndex::Entry& entry) {
+    const Status walked = walk(spans_[number], [&entries](const KeyIndex::Entry& entry) {
       entries.push_back(entry);
       return Status();
     });
     if (!walked.ok()) return walked;
     return KeyIndex(std::move(entries));
   }
-  if (sorted_.empty()) {
-    sorted_.resize(spans_.size());
+  if (number == 0) {
+    groups_.resize(spans_.size());
     const Status walked = walk({}, [this](const KeyIndex::Entry& entry) { return add_to_its_span(entry); });
     if (!walked.ok()) return walked;
   }
-  return read_back(std::exchange(sorted_span_of(span.first), {}));
+  return read_back(std::exchange(groups_[number], {}));
 }
 
 Status KeyIndexer::walk(const TokenSpan& span,
@@ -45,33 +49,29 @@ Status KeyIndexer::walk(const TokenSpan& span,
   });
 }
 
-KeyIndexer::SortedSpan& KeyIndexer::sorted_span_of(uint64_t token) {
-  const auto span = std::partition_point(spans_.begin(), spans_.end(),
-                                         [token](const TokenSpan& one) { return one.last < token; });
-  return sorted_.at(static_cast<size_t>(span - spans_.begin()));
-}
-
 Status KeyIndexer::add_to_its_span(const KeyIndex::Entry& entry) {
-  SortedSpan& span = sorted_span_of(entry.token);
-  span.rest.push_back(entry);
-  if (span.rest.size() < kEntriesOfChunk) return {};
+  const auto its_span = std::partition_point(
+      spans_.begin(), spans_.end(), [&entry](const TokenSpan& one) { return one.last < entry.token; });
+  Group& group = groups_.at(static_cast<size_t>(its_span - spans_.begin()));
+  group.rest.push_back(entry);
+  if (group.rest.size() < kEntriesOfChunk) return {};
   if (!file_) {
     Result<File> created = File::create_temporary();
     if (!created.ok()) return created.status();
     file_.emplace(*std::move(created));
   }
-  span.chunks.push_back(file_bytes_);
+  group.chunks.push_back(file_bytes_);
   file_bytes_ += static_cast<off_t>(kBytesOfChunk);
-  Status written = file_->write({reinterpret_cast<const char*>(span.rest.data()), kBytesOfChunk});
-  span.rest.clear();
+  Status written = file_->write({reinterpret_cast<const char*>(group.rest.data()), kBytesOfChunk});
+  group.rest.clear();
   return written;
 }
 
-Result<KeyIndex> KeyIndexer::read_back(SortedSpan span) {
-  Entries entries = std::move(span.rest);
+Result<KeyIndex> KeyIndexer::read_back(Group group) {
+  Entries entries = std::move(group.rest);
   size_t filled = entries.size();
-  entries.resize(filled + span.chunks.size() * kEntriesOfChunk);
-  for (const off_t chunk : span.chunks) {
+  entries.resize(filled + group.chunks.size() * kEntriesOfChunk);
+  for (const off_t chunk : group.chunks) {
     CHECK(file_.has_value());
     const Status read = file_->read_at(chunk, reinterpret_cast<char*>(&entries[filled]), kBytesOfChunk);
     if (!read.ok()) return read;

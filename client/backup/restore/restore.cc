@@ -222,7 +222,7 @@ class RestoreRun {
     BackupProgress progress{.phase = phase};
     KeyIndexer indexer(chain_, selection_, spans, options_.on_progress);
     for (const TokenSpan& span : spans) {
-      Result<KeyIndex> index = indexer.index_of(span);
+      Result<KeyIndex> index = indexer.next();
       if (!index.ok()) return index.status();
       for (const auto& bucket : existing_) {
         ExportOptions keys = keys_of(bucket.first, span);

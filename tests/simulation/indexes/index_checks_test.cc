@@ -16,12 +16,12 @@ class IndexChecks : public testing::Test, public IndexedRing {
   uint64_t corrections_of(const Reply& scrub) {
     return get_body<ScrubReport>(end(scrub).body).index_corrections;
   }
-  // Returns after the first step of n3's check.
+  bool has_read() { return at('3').life()->index_check().bytes_read() > 0; }
+  // Returns after the first step of n3's check. Its later steps are slow too.
   Reply begin_slow_scrub() {
     at('3').delay_disk(Lane::kRead, kSecond);
     Reply scrub = begin('3', ClientScrub(), 600 * kSecond);
-    await("a step", [this] { return at('3').life()->index_check().bytes_read() > 0; });
-    at('3').delay_disk(Lane::kRead, Duration());
+    await("a step", [this] { return has_read(); });
     return scrub;
   }
   bool walks(char name, const std::string& subject) {
@@ -45,29 +45,34 @@ TEST_F(IndexChecks, LookUpOnlyTheNeighboursOfAFault) {
   EXPECT_LE(look_ups_at('3'), 10);
 }
 
-// The writes come after the first step, which has read more than a third of the records.
+// The check pauses for the writes, so that none of them races with a step.
 TEST_F(IndexChecks, FollowWritesBetweenTheirSteps) {
   const Reply scrub = begin_slow_scrub();
   EXPECT_EQ(ask_at('3', ClientPauseTasks{}).status, Status());
-  pass(kSecond);
+  at('3').delay_disk(Lane::kRead, Duration());
+  pass(3 * kSecond);
   ASSERT_TRUE(walks('3', "sums of records"));
   std::vector<ClientPut> puts;
   for (size_t i = 0; i < 100; ++i) puts.push_back(row_put(cat("filler0-", i), 'b'));
+
   write("123", std::move(puts));
   EXPECT_EQ(ask_at('3', ClientPauseTasks{false}).status, Status());
 
   EXPECT_EQ(corrections_of(scrub), 0U);
-
   EXPECT_EQ(look_ups_at('3'), 0);
 }
 
-TEST_F(IndexChecks, FindAFaultAlthoughTheNodeRestarts) {
+TEST_F(IndexChecks, EndAlthoughEveryBootMakesOnlyOneStep) {
   lose_entry('3');
   begin_slow_scrub();
-  ASSERT_TRUE(walks('3', "sums of records"));
 
-  restart('3');
-  pass(5 * kSecond);
+  for (int boot = 0; boot < 30 && state_of_entries(at('3')) != "exact"; ++boot) {
+    at('3').kill();
+    at('3').start();
+    await("the store", [this] { return at('3').life() != nullptr; });
+    await("a step", [this] { return has_read() || at('3').life()->index_check().is_done(); });
+    pass(kSecond / 10);
+  }
 
   EXPECT_EQ(state_of_entries(at('3')), "exact");
 }
