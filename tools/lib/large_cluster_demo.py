@@ -61,6 +61,7 @@ def take_step(name: str, cluster: Cluster, folder: Path, arguments: argparse.Nam
         with load:
             finding = STEPS[name](run)
         cluster.wait("converged")
+        cluster.settle()  # A restart would make the cleaning of the indexes more expensive.
     except (DemoError, OSError) as error:
         finding = Finding(False, str(error))
     cells = cells_of(run)
