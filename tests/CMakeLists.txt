@@ -2,7 +2,12 @@ find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
 # A suite at a low priority may get little CPU time until all real-time suites have ended (tools/lib/run_tests.py).
-set(low_priority_timeout 3000)
+# With a sanitizer, those take over an hour on two cores.
+if(RINGKV_SANITIZE)
+  set(low_priority_timeout 9000)
+else()
+  set(low_priority_timeout 3000)
+endif()
 
 set(test_options -O1 $<$<CONFIG:Release>:-g0>)
 function(ringkv_test_headers target)
