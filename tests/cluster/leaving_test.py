@@ -185,14 +185,15 @@ class Disturbed(unittest.TestCase):
             cluster.launch_waiting(5)
 
             def remove(node, *words):
-                return [node.kvctl("plan", *step).returncode for step in (words, ("commit",))]
+                return [node.kvctl("plan", *step) for step in (words, ("commit",))]
 
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 asked = [pool.submit(remove, n1, "leave", "n3"),
                          pool.submit(remove, n2, "replace", "n3", "n5", "--force")]
-            codes = [each.result() for each in asked]
-            self.assertIn(DONE, [commit for _, commit in codes])
-            self.assertLessEqual({code for both in codes for code in both}, {DONE, WRONG_USE, FAILED, FORBIDDEN})
+            answers = [each.result() for each in asked]
+            self.assertIn(DONE, [commit.returncode for _, commit in answers], answers)
+            self.assertLessEqual({answer.returncode for both in answers for answer in both},
+                                 {DONE, WRONG_USE, FAILED, FORBIDDEN}, answers)
             wait_joined(n1)
             wait_until(lambda: n3.process.poll() is not None, "n3 to end", 30)
             self.assertIn(n3.process.returncode, (DONE, FORBIDDEN), n3.err())
