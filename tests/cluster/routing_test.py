@@ -58,7 +58,8 @@ class Behind(unittest.TestCase):
             self.assertLessEqual(codes, {"OK", "UNAVAILABLE", "OVERLOADED", "UNKNOWN_OUTCOME"})
             cluster.wait_all_up()
             with Clients(through(n4)) as (client,):
-                again = [client.begin_put(key, "v") for key in keys]
+                # A node refuses a put that has queued for half of its timeout, and a slow build needs longer for all.
+                again = [client.begin_put(key, "v", timeout_s=45) for key in keys]
                 self.assertEqual({put.result(60)[0] for put in again}, {"OK"})
             wait_until(lambda: len(cluster.ring_digests()) == 1, "one ring everywhere", 30)
             wait_placed(cluster, keys + [f"before:{i}" for i in range(1000)])
