@@ -88,6 +88,8 @@ RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without reg
              "simulation:CatchUp.HintsArriveNoFasterThanThePace")
 RINGKV_PLANT(kPullBesideHints, "pull-beside-hints", "anti-entropy doesn't wait for a returned member's hints",
              "simulation:CatchUp.SendsEachMissedWriteOnce")
+RINGKV_PLANT(kPullDroppedAtOnce, "pull-dropped-at-once", "anti-entropy reads a dropped bucket without a rest",
+             "simulation:SlowErasure.RoutineRoundsReadLittleOfIt")
 RINGKV_PLANT(kWaitForStuckHints, "wait-for-stuck-hints", "anti-entropy waits for hints that make no progress",
              "replication:HintsFirstTest.EachDeliveryRenewsThePatience")
 RINGKV_PLANT(kWaitForLaterHints, "wait-for-later-hints", "anti-entropy waits for hints that were made after the return",
