@@ -2,11 +2,13 @@ find_package(GTest CONFIG REQUIRED)
 include(GoogleTest)
 
 # A suite at a low priority may get little CPU time until all real-time suites have ended (tools/lib/run_tests.py).
-# With a sanitizer, those take over an hour on two cores.
+# With a sanitizer, those take over an hour on two cores, and the storage suite alone takes over ten minutes.
 if(RINGKV_SANITIZE)
   set(low_priority_timeout 9000)
+  set(program_timeout 1800)
 else()
   set(low_priority_timeout 3000)
+  set(program_timeout 600)
 endif()
 
 set(test_options -O1 $<$<CONFIG:Release>:-g0>)
@@ -57,7 +59,7 @@ function(ringkv_test name)
   target_precompile_headers(${name}_test REUSE_FROM ${TEST_HEADERS})
   ringkv_unity(${name}_test)
   add_test(NAME ${name} COMMAND ${name}_test)
-  set_tests_properties(${name} PROPERTIES TIMEOUT 600)
+  set_tests_properties(${name} PROPERTIES TIMEOUT ${program_timeout})
 endfunction()
 
 ringkv_test(layering SOURCES layering_test.cc)
