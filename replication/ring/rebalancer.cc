@@ -7,11 +7,15 @@
 namespace ringkv {
 namespace {
 
-constexpr size_t kSliceSize = 512;
 constexpr int kPasses = 4;
 constexpr int64_t kWorthwhile = TrialTable::kImbalanceOne / 512;  // less is not worth a step
 constexpr int64_t kLackToTakeFraction = 5;
 constexpr int64_t kTolerableFraction = 128;
+
+// A join changes a share of all partitions, and each change looks at a slice. The placer runs on a node's
+// loop, so a ring with more partitions gets smaller slices. Its table is as even, because each change matters
+// less.
+size_t slice_size_for(uint32_t partitions) { return std::clamp<size_t>(512 * 1024 / partitions, 32, 512); }
 
 // 0, then a half, then the quarters, and so on: any run of it is spread over the whole ring.
 std::vector<uint32_t> bit_reversed(uint32_t partitions) {
@@ -23,7 +27,10 @@ std::vector<uint32_t> bit_reversed(uint32_t partitions) {
 }  // namespace
 
 Rebalancer::Rebalancer(TrialTable& table, int64_t move_cost)
-    : table_(table), move_cost_(move_cost), spread_order_(bit_reversed(table.partitions())) {}
+    : table_(table),
+      move_cost_(move_cost),
+      slice_size_(slice_size_for(table.partitions())),
+      spread_order_(bit_reversed(table.partitions())) {}
 
 int64_t Rebalancer::cost_of(Change change) {
   const TrialTable::Effect effect = table_.effect_of(change);
@@ -68,7 +75,7 @@ std::optional<TrialTable::Change> Rebalancer::first_good_slice(Cost cost) {
   for (size_t seen = 0; seen < spread_order_.size();) {
     std::optional<Change> cheapest;
     int64_t least = -kWorthwhile;
-    for (size_t i = 0; i < kSliceSize && seen < spread_order_.size(); ++i, ++seen) {
+    for (size_t i = 0; i < slice_size_ && seen < spread_order_.size(); ++i, ++seen) {
       cost(spread_order_[cursor_], [&](Change change, int64_t its_cost) {
         if (its_cost >= least) return;
         least = its_cost;

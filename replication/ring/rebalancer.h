@@ -43,6 +43,7 @@ class Rebalancer {
 
   TrialTable& table_;
   const int64_t move_cost_;
+  const size_t slice_size_;
   std::vector<uint32_t> spread_order_;
   size_t cursor_ = 0;  // where in spread_order_ the next slice begins
 };

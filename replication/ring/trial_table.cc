@@ -118,6 +118,7 @@ int64_t TrialTable::owned_imbalance_growth(uint32_t node, int64_t partitions) co
 }
 
 TrialTable::Effect TrialTable::effect_of(Change change) {
+  ++trials_;
   const uint32_t old = std::exchange(owners_[change.partition], change.owner);
   walk_again(change.partition, [this](size_t partition, size_t) { add_difference(partition); });
   owners_[change.partition] = old;

@@ -60,6 +60,9 @@ class TrialTable {
   Effect effect_of(Change change);
   void apply(Change change);
 
+  // The number of calls of effect_of(), which is where a placer spends its time.
+  uint64_t trials() const { return trials_; }
+
  private:
   template <class Visit>
   void walk_again(uint32_t partition, Visit visit);
@@ -82,6 +85,7 @@ class TrialTable {
   std::vector<int64_t> newly_;        // copies held that weren't before, by node
 
   int64_t newly_beyond_all_ = 0;  // copies newly held by anybody, less all allowances
+  uint64_t trials_ = 0;
 
   // Scratch of one evaluation.
   struct Gain {
