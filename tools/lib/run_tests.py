@@ -33,8 +33,6 @@ REPETITION = {
 # A build with a sanitizer leaves these suites out, unless they are asked for by name.
 SLOW_WITH_SANITIZER = re.compile(r"layering|ringlab|planted|simulation_plants|scripts\..*|http\.console.*"
                                  r"|cluster\.(cluster|converge|identity|soak)")
-# Under the thread sanitizer, the nodes of these suites miss deadlines that the tests depend on.
-SLOW_WITH_THREAD_SANITIZER = ("cluster.moves", "cluster.routing")
 LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
@@ -141,7 +139,7 @@ def not_asked_for(optional: set[str], suites: Sequence[str], prefixes: Sequence[
 def needless_with(sanitizer: str, suites: Sequence[str]) -> set[str]:
     """The code under test in a deterministic suite has only one thread."""
     return {name for name in suites if SLOW_WITH_SANITIZER.fullmatch(name)
-            or (sanitizer == "thread" and (DETERMINISTIC.fullmatch(name) or name in SLOW_WITH_THREAD_SANITIZER))}
+            or (sanitizer == "thread" and DETERMINISTIC.fullmatch(name))}
 
 
 def show_left_out(left_out: set[str]) -> None:
