@@ -46,13 +46,22 @@ class Volume(Node):
 
 @needs_root
 class FullVolume(unittest.TestCase):
-    def wait_for_out_of_space(self, node, *words):
-        def is_named():
-            self.assertIsNone(node.process.poll(), node.err())
-            answer = node.kvctl(*words)
-            return answer.returncode == FAILED and re.match(rb"\S* ?OUT_OF_SPACE: .*disk of n1 is full", answer.stderr)
+    def names_the_full_disk(self, node, *words):
+        self.assertIsNone(node.process.poll(), node.err())
+        answer = node.kvctl(*words)
+        return answer.returncode == FAILED and re.match(rb"\S* ?OUT_OF_SPACE: .*disk of n1 is full", answer.stderr)
 
-        wait_until(is_named, "OUT_OF_SPACE")
+    def wait_for_out_of_space(self, node, *words):
+        wait_until(lambda: self.names_the_full_disk(node, *words), "OUT_OF_SPACE")
+
+    def fail_a_write(self, node):
+        node.fill()
+        # Deletes are taken below the reserve. These use up what the log had allocated.
+        for i in range(200):
+            failed = node.kvctl("--timeout", "2s", "del", f"{i}-" + "k" * 60_000)
+            if failed.returncode != DONE:
+                break
+        self.assertEqual(failed.returncode, UNKNOWN, failed.stderr[-500:])
 
     def test_a_start_waits_for_room_and_says_so(self):
         with Volume(64, "--memory", "32MiB") as node:
@@ -85,16 +94,15 @@ class FullVolume(unittest.TestCase):
             node.start()
             self.assertEqual(node.kvctl("put", "kept", "v").returncode, DONE)
             self.assertEqual(node.kvctl("put", "large", "-", stdin=os.urandom(3 * MIB)).returncode, DONE)
-            rest = node.fill()
-            # Deletes are taken below the reserve. These use up what the log had allocated.
-            for i in range(200):
-                failed = node.kvctl("--timeout", "2s", "del", f"{i}-" + "k" * 60_000)
-                if failed.returncode != DONE:
-                    break
-            self.assertEqual(failed.returncode, UNKNOWN, failed.stderr[-500:])
-            self.wait_for_out_of_space(node, "put", "k", "v")
 
-            rest.unlink()
+            # The node reopens its store after a second, which frees the old log. A slower put needs another failure.
+            def put_follows_a_failed_write():
+                self.fail_a_write(node)
+                return self.names_the_full_disk(node, "put", "k", "v")
+
+            wait_until(put_follows_a_failed_write, "OUT_OF_SPACE")
+
+            (node.data / "rest").unlink()
             wait_until(lambda: node.kvctl("put", "k", "v").returncode == DONE, "puts to be taken again")
             self.assertEqual(node.kvctl("get", "kept").stdout, b"v")
             self.assertEqual(node.json("stats")["store.log_damaged"], 0)
