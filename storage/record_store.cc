@@ -322,6 +322,13 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
   pin.record = std::move(record);
 }
 
+// A change that stayed in the list would hide later ones, if its bucket came back before the batch closes.
+void RecordStore::list_changes_of(std::set<std::string, std::less<>> buckets) {
+  listed_buckets_ = std::move(buckets);
+  std::erase_if(open_listed_,
+                [this](const auto& change) { return !listed_buckets_.contains(bucket_in(change.first)); });
+}
+
 bool RecordStore::lists_changes_at(const Place& place) const {
   return !listed_buckets_.empty() && listed_buckets_.contains(bucket_in(place.storage_key));
 }

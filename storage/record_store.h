@@ -209,7 +209,7 @@ class RecordStore {
   // Says whether the next changes should fill Commit::storage_keys.
   void keep_storage_keys(bool keeps) { keeps_storage_keys_ = keeps; }
   // From now on, the changes of these buckets fill Commit::listed. They are given by their stored names.
-  void list_changes_of(std::set<std::string, std::less<>> buckets) { listed_buckets_ = std::move(buckets); }
+  void list_changes_of(std::set<std::string, std::less<>> buckets);
 
   // Hints and indexes share the batches through these.
   void stage(Family family, std::string_view key, std::string_view value);

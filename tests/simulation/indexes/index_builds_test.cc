@@ -40,6 +40,22 @@ TEST_F(IndexBuilds, WaitForEarlierBatches) {
   EXPECT_EQ(entries_on(at('3')).size(), 2U);
 }
 
+// One batch holds both writes, and the bucket has no index during the second one.
+TEST_F(IndexBuilds, ForgetAChangeFromBeforeTheDropOfTheLastIndex) {
+  mail.open({.rounds = "123"});
+  at('3').stall_disk(20 * kSecond);
+  EXPECT_EQ(end(begin('1', row_put("under way", 'a'))).status, Status());
+  EXPECT_EQ(end(begin('1', row_put("k", 'a'))).status, Status());
+  drop_index();
+  pass(kSecond);
+  EXPECT_EQ(end(begin('1', row_put("k", 'b'))).status, Status());
+
+  change_index();
+  pass(25 * kSecond);
+
+  EXPECT_EQ(state_of_entries(at('3')), "exact");
+}
+
 // The partition may come back before the former owner has dropped it.
 TEST_F(IndexBuilds, IncludeFormerPartitions) {
   drop_index();
