@@ -127,6 +127,8 @@ def prepare(plant: bool) -> None:
     if "RINGKV_BIN" not in os.environ:
         targets = ["kvnode", "kvctl", "ringkv_shared", "check_history", *(["kvnode_planted"] if plant else [])]
         subprocess.run([ROOT / "tools/build", *targets], check=True)
+    if not (BIN / "check_history").exists():  # It runs only after the faults, which may take hours.
+        raise FileNotFoundError(f"{BIN} lacks the program check_history")
     os.environ["RINGKV_LIBRARY"] = str(BIN.parent / "lib/libringkv.so.0")
 
 

@@ -27,9 +27,14 @@ class Runs(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def nemesis(self, *words):
+    def nemesis(self, *words, programs=BIN):
         return subprocess.run([ROOT / "tools/nemesis", *words], capture_output=True, text=True, timeout=600,
-                              env={**os.environ, "RINGKV_BIN": str(BIN), "TMPDIR": str(self.folder)})
+                              env={**os.environ, "RINGKV_BIN": str(programs), "TMPDIR": str(self.folder)})
+
+    def test_a_missing_checker_is_named_before_the_run(self):
+        run = self.nemesis("--minutes", "30", programs=self.folder)
+        self.assertEqual(run.returncode, 3, run.stdout + run.stderr)
+        self.assertIn("lacks the program check_history", run.stderr)
 
     @unittest.skipIf(ONCE, "for --all")
     def test_a_minute_of_faults_breaks_no_promise(self):
