@@ -1,8 +1,16 @@
 #include "node/membership/introduction.h"
 
+#include <chrono>
 #include <utility>
 
 namespace ringkv {
+namespace {
+
+// The node has to ask for its latest generation and greet again before the member can tell whether it is a
+// copy. Over a long link with TLS, that doesn't fit into the time for one greeting.
+constexpr Duration kSecondGreetingWithin = std::chrono::seconds(3);
+
+}  // namespace
 
 void Introduction::begin(const std::vector<NodeId>& members, size_t seeds, Time until, Done done) {
   done_ = std::move(done);
@@ -56,7 +64,9 @@ void Introduction::end(Status status) {
 
 void Introduction::tick(Time now) {
   if (!under_way()) return;
-  if (now >= until_) return end({});
+  const bool awaits_second_greeting = std::any_of(
+      behind_.begin(), behind_.end(), [this](NodeId member) { return waiting_.contains(member); });
+  if (now >= (awaits_second_greeting ? until_ + kSecondGreetingWithin : until_)) return end({});
   look();
 }
 

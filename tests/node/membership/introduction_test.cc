@@ -69,6 +69,25 @@ TEST(Introduction, AMemberThatWantsALaterGenerationIsWaitedFor) {
   EXPECT_EQ(start.ended->code(), StatusCode::kForbidden);
 }
 
+TEST(Introduction, AMemberThatWantsALaterGenerationGetsThreeSecondsMore) {
+  Start start;
+  start.begin({kFirst}, 0);
+  start.introduction.on_behind(kFirst);
+  start.introduction.tick(Time(std::chrono::milliseconds(5'999)));
+  EXPECT_FALSE(start.ended.has_value());
+  start.introduction.tick(Time(std::chrono::seconds(6)));
+  EXPECT_EQ(start.ended, Status());
+}
+
+TEST(Introduction, ASilentMemberGetsNoMoreTimeForOneThatHasWelcomedTheLaterGeneration) {
+  Start start;
+  start.begin({kFirst, kSecond}, 0);
+  start.introduction.on_behind(kFirst);
+  start.introduction.on_welcomed(kFirst);
+  start.introduction.tick(Time(std::chrono::seconds(3)));
+  EXPECT_EQ(start.ended, Status());
+}
+
 TEST(Introduction, TheLatestRingThatAnyOfThemHoldsIsWaitedFor) {
   Start start;
   start.introduction.on_ring_held({1, 7});

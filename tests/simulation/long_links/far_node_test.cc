@@ -148,6 +148,26 @@ TEST(FarNodeWithTls, IsNotDisplacedByACopyOfItsDirectory) {
   EXPECT_TRUE(ring.node(3).serving());
 }
 
+// The copy is refused for its old start number, asks for the latest one and greets again. Only then do the
+// members ask the original. Each of the four steps takes 900 ms.
+TEST(FarNodeWithTls, HasNoOlderCopyServingBesideIt) {
+  SecureRing ring;
+  const SimulatedNode::DiskCopy copy = ring.node(3).copy_disk();
+  ring.node(3).kill();
+  ASSERT_EQ(ring.start(3), Status());
+  for (const char* near : {"n1", "n2"}) {
+    for (const char* far : {"n3", "n4"}) ring.network().set_round_trip(near, far, kRoundTrip);
+  }
+  ring.pass(seconds(60));
+  ring.node(4).take_copy(copy);
+
+  const Status started = ring.start(4);
+
+  EXPECT_TRUE(mentions(started.message(), "is already running")) << started.to_string();
+  ring.pass(seconds(10));
+  EXPECT_TRUE(ring.node(3).serving());
+}
+
 // The members refuse its old start number, so it has to ask for the latest one before it knows any round
 // trip.
 TEST(FarNodeWithTls, RejoinsFromAnOlderCopyOfItsDirectory) {
