@@ -27,6 +27,13 @@ Duration rest_after(const Pull& pull) {
   return std::min(Pull::kRestMax, kRestPerKey * static_cast<int64_t>(keys));
 }
 
+// The own replica would refuse the records of a partition that this node doesn't own.
+void drop_foreign(const RingView& view, std::vector<Partition>& partitions) {
+  std::erase_if(partitions, [&view](Partition partition) {
+    return partition >= view.ring().partitions() || !view.ring().is_owner(view.self(), partition);
+  });
+}
+
 void add_fullest_group(const ConvergenceEnvironment& environment, TransferReport& report) {
   const FullLeaf fullest =
       fullest_own_leaf(environment.view, environment.store, environment.settings.leaf_limits);
@@ -279,10 +286,7 @@ void Rounds::take(uint64_t id, const Pull& pull, Moment moment, MessageOutbox& o
 
 // Its sender offers again what it isn't told of.
 void Rounds::on(NodeId from, RangesOffered offered, Moment moment, MessageOutbox& outbox) {
-  const RingView& view = environment_.view;
-  std::erase_if(offered.partitions, [&](Partition partition) {
-    return partition >= view.ring().partitions() || !view.ring().is_owner(view.self(), partition);
-  });
+  drop_foreign(environment_.view, offered.partitions);
   if (offered.partitions.empty() || offers_.contains(from)) return;
   offers_[from] = {start(from, std::move(offered.partitions), moment, outbox), offered.epoch};
 }
@@ -331,7 +335,13 @@ void Rounds::count(const Pull& pull, Moment moment) {
 // Who asked for a repair still waits; what goes on by itself comes again by itself.
 void Rounds::begin_anew(uint64_t id, const Pull& pull, Moment moment, MessageOutbox& outbox) {
   if (!serves_a_repair(id)) return;
-  const uint64_t anew = start(pull.source(), pull.named(), moment, outbox);
+  std::vector<Partition> named = pull.named();
+  drop_foreign(environment_.view, named);
+  if (named.empty() && !pull.is_of_all()) {
+    for (Repair& repair : repairs_) std::erase(repair.pulls, id);
+    return;
+  }
+  const uint64_t anew = start(pull.source(), std::move(named), moment, outbox);
   for (Repair& repair : repairs_) std::replace(repair.pulls.begin(), repair.pulls.end(), id, anew);
 }
 

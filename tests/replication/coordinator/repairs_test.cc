@@ -79,6 +79,28 @@ TEST(Repair, BeginsAnewWhereALinkOrALifeWasLostUnderIt) {
   }
 }
 
+TEST(Repair, DropsAPartitionThatTheNodeHasLostMeanwhile) {
+  RingDescription description = RoundFixture::description(3, 2);
+  ++description.epoch;
+  description.owners[1] = 2;  // Partition 0 moves from n2 to n3.
+  const Ring next(std::move(description));
+  RoundFixture cluster(3, kNever, 2);
+  cluster.put(1, key_in(0), "x");
+  cluster.put(1, key_in(3), "y");
+  cluster.run();
+  const uint64_t request = cluster.repair(2, {.partition = 0});
+  cluster.in_flight.clear();
+
+  cluster.set_ring(next);
+  cluster.run_for(milliseconds(300));
+
+  ASSERT_TRUE(cluster.answers.contains(request));
+  const auto& report = get_body<RepairReport>(cluster.answers[request].body);
+  EXPECT_EQ(report.problems, std::vector<std::string>());
+  EXPECT_FALSE(report.partial);
+  EXPECT_EQ(report.differences, 0U);
+}
+
 TEST(Repair, AcceptsNoLossOfWhatAMemberInReachHasYetToGive) {
   RoundFixture cluster(3, kNever);
   cluster.put(1, "a", "x");
