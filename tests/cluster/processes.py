@@ -20,7 +20,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).parents[2]
 # `tools/test --packaged` sets the first variable, because ctest sets the second.
-BIN = pathlib.Path(os.environ.get("RINGKV_PACKAGED_BIN") or os.environ.get("RINGKV_BIN", ROOT / "build/release/bin"))
+BIN = pathlib.Path(os.environ.get("TEST_PACKAGED_BIN") or os.environ.get("RINGKV_BIN", ROOT / "build/release/bin"))
 NODE_MODULES = ROOT / "build/javascript/node_modules"  # NODE_PATH for the npm packages of tools/javascript
 WAIT_S = 60  # for anything; a sanitizer's build on a busy machine is slow
 LONG = bool(os.environ.get("RINGKV_LONG"))

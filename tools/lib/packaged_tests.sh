@@ -4,6 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 dist=${RINGKV_DIST:-build/dist}
+unset RINGKV_DIST # kvnode warns of a variable with this prefix that is not one of its settings.
 
 shopt -s nullglob
 files=("$dist"/ringkv-*-linux-"$(uname -m)".tar.gz "$dist"/ringkv_*.deb)
@@ -25,6 +26,6 @@ for file in "${files[@]}"; do
     rm "$folder/bin/$program"
     mv "$folder"/files/*/bin/$program "$folder/bin/"
   done
-  RINGKV_PACKAGED_BIN=$folder/bin python3 tools/lib/run_tests.py "$@" || status=1
+  TEST_PACKAGED_BIN=$folder/bin python3 tools/lib/run_tests.py "$@" || status=1
 done
 exit $status
