@@ -45,6 +45,22 @@ const SimulatedNode& any_member(const SimulatedRing& ring) {
   return **std::find_if(ring.nodes().begin(), ring.nodes().end(), is_there);
 }
 
+// Returns whether that has happened in any partition.
+bool have_all_owners_lost_disks(SimulatedRing& cluster) {
+  const Ring* ring = cluster.newest_ring();
+  if (ring == nullptr) return false;
+  const auto has_lost_disk = [&](uint16_t position) {
+    const std::string& name = ring->member(position).name;
+    const std::vector<DiskLoss>& losses = cluster.history().disk_losses();
+    return std::any_of(losses.begin(), losses.end(), [&](const DiskLoss& loss) { return loss.node == name; });
+  };
+  for (Partition partition = 0; partition < ring->partitions(); ++partition) {
+    const auto owners = ring->preference_list(partition);
+    if (std::all_of(owners.begin(), owners.end(), has_lost_disk)) return true;
+  }
+  return false;
+}
+
 // I13: views end after their last wait, and leave no read behind.
 void outlast_views(SimulatedRing& ring) {
   ring.pass(GroupViews::kLingerFor + kLastReads);
@@ -183,6 +199,7 @@ void Peace::converge() {
     lacking = what_is_lacking(kExpiresSoonMs);
     if (ring_.now() < give_up_at - kPeaceMax / 2) continue;
     accept_losses();
+    restart_awaited_members();
     cancel_hopeless_change();
   }
   if (!ring_.violation()) ring_.note(std::move(lacking));
@@ -210,6 +227,20 @@ void Peace::accept_losses() {
     if (ring_.registers() != nullptr) ring_.registers()->on_loss_accepted(*node);
     node->accept_loss();
     ring_.sightings().saw(sighting::kLossAccepted);
+  }
+}
+
+// A former owner can't vouch for what it wrote before it dropped a partition. If all owners have lost their
+// floors, a tombstone therefore waits for its boot to end. The operator restarts the member that is named.
+void Peace::restart_awaited_members() {
+  if (!have_all_owners_lost_disks(ring_)) return;
+  for (const auto& node : ring_.nodes()) {
+    const std::string awaited = blocking(*node);
+    for (const auto& member : ring_.nodes()) {
+      if (!member->serving()) continue;
+      const std::string boot = hex(member->life()->store().actor().boot.value);
+      if (awaited.find(boot) != std::string::npos) member->stop();
+    }
   }
 }
 

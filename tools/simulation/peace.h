@@ -25,6 +25,7 @@ class Peace {
   bool is_owed_a_place(const SimulatedNode& node) const;
   bool is_anybody_asking() const;
   void accept_losses();
+  void restart_awaited_members();
   void cancel_hopeless_change();
   std::optional<Violation> what_is_lacking(uint64_t expires_within_ms) const;
   std::optional<Violation> what_is_lacking(const SimulatedNode& node) const;
