@@ -45,7 +45,7 @@ const SimulatedNode& any_member(const SimulatedRing& ring) {
   return **std::find_if(ring.nodes().begin(), ring.nodes().end(), is_there);
 }
 
-// Returns whether that has happened in any partition.
+// Returns whether any partition has only owners that have lost a disk in this run.
 bool have_all_owners_lost_disks(SimulatedRing& cluster) {
   const Ring* ring = cluster.newest_ring();
   if (ring == nullptr) return false;
