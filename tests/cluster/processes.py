@@ -180,7 +180,11 @@ class Node:
         return kvctl("--node", self.address, *login, *words, stdin=stdin, timeout=timeout)
 
     def json(self, *words):
+        # kvctl sends nothing to a node that has not greeted it within a second, which a busy node may take.
+        deadline = time.monotonic() + WAIT_S
         answer = self.kvctl("--json", *words)
+        while re.search(rb"no node answers .*no answer within", answer.stderr) and time.monotonic() < deadline:
+            answer = self.kvctl("--json", *words)
         assert answer.stdout, f"{words} at {self.name}: {answer.stderr!r}\nThe node's log ends:\n{self.err()[-3000:]}"
         return json.loads(answer.stdout)
 
