@@ -47,7 +47,8 @@ struct RestoreOptions {
   // The call keeps its progress in this directory, so that the same call can continue within 24 hours after
   // an interruption. If it is empty, every call starts from the beginning.
   std::string progress_directory = {};
-  // For one request. A failing request is repeated for twice as long, or twelve times if OVERLOADED.
+  // For one request. A failing request is repeated for twice as long. OVERLOADED counts as a failure once
+  // the cluster has refused all requests for twelve times as long.
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   BackupProgressCallback on_progress = {};
   // It is called on the caller's thread, as soon as a warning is added to the report.

@@ -6,7 +6,6 @@
 #include <memory>
 #include <string>
 
-#include "client/backup/request_retry.h"
 #include "client/backup/restore/key_indexer.h"
 #include "ringkv/backup.h"
 #include "ringkv/db.h"
@@ -133,16 +132,6 @@ TEST(KeyIndex, SpansCoverEveryTokenOnce) {
     EXPECT_EQ(spans.back().last, UINT64_MAX);
     for (size_t i = 1; i < count; ++i) EXPECT_EQ(spans[i].first, spans[i - 1].last + 1);
   }
-}
-
-TEST(RequestRetry, TriesThreeTimesEvenWithoutTimeButNeverAfterARefusal) {
-  constexpr std::chrono::milliseconds kNoTime{0};
-  backup::RequestRetry retry;
-
-  EXPECT_TRUE(retry.after(unknown_outcome("silence"), kNoTime).has_value());
-  EXPECT_TRUE(retry.after(unavailable("down"), kNoTime).has_value());
-  EXPECT_FALSE(retry.after(unavailable("down"), kNoTime).has_value());
-  EXPECT_FALSE(backup::RequestRetry().after(forbidden("no role"), kRequestTimeoutDefault).has_value());
 }
 
 }  // namespace

@@ -11,9 +11,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "client/api/calls/answer_queue.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/keys/batch_window.h"
+#include "util/answer_queue.h"
 
 namespace ringkv {
 namespace {

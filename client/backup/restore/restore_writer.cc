@@ -1,7 +1,7 @@
 #include "client/backup/restore/restore_writer.h"
 
 #include <algorithm>
-#include <optional>
+#include <functional>
 #include <utility>
 
 #include "client/backup/bucket_walk.h"
@@ -9,9 +9,6 @@
 namespace ringkv::backup {
 namespace {
 
-constexpr size_t kRestoreJobsMax = 256;
-constexpr uint64_t kRestoreBytesHeldMax = uint64_t{8} << 20;
-constexpr std::chrono::seconds kAnswerWaitMax{1};
 // After a pause, the writer may catch up with this much of its rate.
 constexpr std::chrono::milliseconds kRestoreBurst{50};
 
@@ -25,13 +22,6 @@ bool is_part_of(const WholeKey& found, const WholeKey& whole) {
 
 }  // namespace
 
-struct RestoreWriter::Answer {
-  uint64_t id = 0;
-  Status status;
-  bool found = false;  // by a get
-  std::optional<ExportPage> page = {};
-};
-
 RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options,
                              std::set<std::string> consistent_buckets, RestoreJournal& journal,
                              RestoreReport& report)
@@ -40,65 +30,54 @@ RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options,
       consistent_buckets_(std::move(consistent_buckets)),
       journal_(journal),
       report_(report),
-      answers_(std::make_shared<Answers>()) {}
+      window_(BulkLimits(), RetryRule::for_timeout(options.timeout),
+              std::bind_front(&RestoreWriter::send, this), std::bind_front(&RestoreWriter::on_answer, this)) {
+}
 
 void RestoreWriter::add(Action action, SelectedKey key) {
   const uint64_t bytes = payload_bytes(key.whole);
-  while (Clock::now() < paid_until_) take_answers(paid_until_);
-  const uint64_t id = next_id_++;
-  jobs_.emplace(id, Job{action, std::move(key), bytes});
-  bytes_held_ += bytes;
-  send(id);
+  if (Clock::now() < paid_until_) window_.wait_until(paid_until_);
+  window_.add({action, std::move(key), bytes}, {.bytes = bytes});
   // Waiting here, and not before the next key is sent, keeps the caller from reading a second large key.
-  while (jobs_.size() >= kRestoreJobsMax || bytes_held_ >= kRestoreBytesHeldMax)
-    take_answers(Clock::now() + kAnswerWaitMax);
-}
-
-void RestoreWriter::drain() {
-  while (!jobs_.empty()) take_answers(Clock::now() + kAnswerWaitMax);
+  window_.wait_for_room();
 }
 
 bool RestoreWriter::has_given_up() const {
   return is_forbidden_ || report_.failures.size() >= kRestoreFailuresMax;
 }
 
-void RestoreWriter::send(uint64_t id) {
-  const Job& job = jobs_.at(id);
+void RestoreWriter::send(const Job& job, Window::Reply reply) {
   if (job.action == Action::kWriteIfAbsent) {
     store_.get(job.key.whole.key, {.bucket = job.key.bucket, .timeout = options_.timeout},
-               [answers = answers_, id](const Result<GetResult>& got) {
-                 answers->add({id, got.status(), got.ok() && got->found()});
+               [reply = std::move(reply)](const Result<GetResult>& got) {
+                 reply(got.ok() ? Result(Found{.exists = got->found()}) : got.status());
                });
   } else if (job.action == Action::kWriteIfDifferent || job.action == Action::kWriteIfPartial) {
-    send_export(id, job);
+    send_export(job, std::move(reply));
   } else if (options_.dry_run) {
-    answers_->add({id, Status()});
+    reply(Found());
   } else if (job.action == Action::kDelete) {
     store_.remove(job.key.whole.key,
                   {.bucket = job.key.bucket,
                    .durability = Durability::kSynced,
                    .primary = true,
                    .timeout = options_.timeout},
-                  [answers = answers_, id](const Result<PutReceipt>& done) {
-                    answers->add({id, done.status()});
-                  });
+                  after_write(std::move(reply)));
   } else {
-    send_import(id, job);
+    send_import(job, std::move(reply));
   }
 }
 
 // A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged write.
-void RestoreWriter::send_export(uint64_t id, const Job& job) {
+void RestoreWriter::send_export(const Job& job, Window::Reply reply) {
   ExportOptions request = export_of_key({job.key.token, job.key.bucket, job.key.whole.key});
   request.timeout = options_.timeout;
-  WholeKeys(store_).export_page(request, [answers = answers_, id](Result<ExportPage> page) {
-    Answer answer{id, page.status()};
-    if (page.ok()) answer.page = *std::move(page);
-    answers->add(std::move(answer));
+  WholeKeys(store_).export_page(request, [reply = std::move(reply)](Result<ExportPage> page) {
+    reply(page.ok() ? Result(Found{.page = *std::move(page)}) : page.status());
   });
 }
 
-void RestoreWriter::send_import(uint64_t id, const Job& job) {
+void RestoreWriter::send_import(const Job& job, Window::Reply reply) {
   if (options_.bytes_per_second != 0) {
     const std::chrono::duration<double> cost(static_cast<double>(job.bytes) /
                                              static_cast<double>(options_.bytes_per_second));
@@ -112,76 +91,63 @@ void RestoreWriter::send_import(uint64_t id, const Job& job) {
   // These modes must not replace a client's key. The condition also protects one that has just been written.
   if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
     import.if_revision = 0;
-  WholeKeys(store_).import_key(job.key.whole, import,
-                               [answers = answers_, id](const Result<PutReceipt>& done) {
-                                 answers->add({id, done.status()});
-                               });
+  WholeKeys(store_).import_key(job.key.whole, import, after_write(std::move(reply)));
 }
 
-void RestoreWriter::take_answers(Clock::time_point wait_until) {
-  if (!retries_.empty()) wait_until = std::min(wait_until, retries_.begin()->first);
-  for (const Answer& answer : answers_->take(jobs_.size() - retries_.size(), wait_until)) on_answer(answer);
-  while (!retries_.empty() && retries_.begin()->first <= Clock::now())
-    send(retries_.extract(retries_.begin()).mapped());
-}
-
-void RestoreWriter::on_answer(const Answer& answer) {
-  // The key is there. A client has written it, or an earlier try whose outcome was unknown.
-  if (answer.status.code() == StatusCode::kConditionFailed) {
-    ++report_.skipped;
-    return forget(answer.id);
-  }
-  if (!answer.status.ok() && answer.status.code() != StatusCode::kNotFound)
-    return on_failure(answer.id, answer.status);
-  if (answer.page) return on_exported(answer.id, *answer.page);
-  const Job& job = jobs_.at(answer.id);
-  if (job.action == Action::kWrite) {
-    ++report_.written;
-    journal_.mark_complete(job.key.bucket, job.key.whole.key);
-  } else if (job.action == Action::kDelete) {
-    ++report_.deleted;
-  } else if (answer.found) {
-    ++report_.skipped;
-  } else {
-    return write_now(answer.id);
-  }
-  forget(answer.id);
-}
-
-void RestoreWriter::on_exported(uint64_t id, const ExportPage& page) {
-  const Job& job = jobs_.at(id);
-  const WholeKey& whole = job.key.whole;
-  const auto found = std::find_if(page.keys.begin(), page.keys.end(),
-                                  [&whole](const ExportedKey& one) { return one.whole.key == whole.key; });
-  if (found == page.keys.end()) return write_now(id);
-  if (job.action == Action::kWriteIfDifferent) {
-    if (found->whole != whole || !page.degraded.empty()) return write_now(id);
-  } else if (is_part_of(found->whole, whole)) {
-    return write_now(id);
-  } else if (options_.mode == RestoreMode::kEmpty) {
-    return on_failure(id,
-                      invalid_argument("it has a value that is not from this backup; use --mode missing to "
-                                       "keep that, or --mode overwrite to replace it"));
-  }
-  ++report_.skipped;
-  forget(id);
-}
-
-void RestoreWriter::write_now(uint64_t id) {
-  Job& job = jobs_.at(id);
-  job.action = Action::kWrite;
-  job.retry = {};
-  send(id);
+Store::Callback<PutReceipt> RestoreWriter::after_write(Window::Reply reply) {
+  return [reply = std::move(reply)](const Result<PutReceipt>& done) {
+    reply(done.ok() ? Result(Found()) : done.status());
+  };
 }
 
 // Repeating an import or a delete gives the same state, so a success settles an earlier unknown outcome.
-void RestoreWriter::on_failure(uint64_t id, const Status& why) {
-  Job& job = jobs_.at(id);
-  job.may_be_applied |= why.code() == StatusCode::kUnknownOutcome;
-  if (const auto next_try = job.retry.after(why, options_.timeout)) {
-    retries_.emplace(*next_try, id);
-    return;
+BulkStep RestoreWriter::on_answer(Job& job, const Result<Found>& answer, bool may_repeat) {
+  const StatusCode code = answer.status().code();
+  job.may_be_applied |= code == StatusCode::kUnknownOutcome;
+  if (may_repeat) return BulkStep::kRepeat;
+  // The key is there. A client has written it, or an earlier try whose outcome was unknown.
+  if (code == StatusCode::kConditionFailed) return skip();
+  if (!answer.ok() && code != StatusCode::kNotFound) return fail(job, answer.status());
+  if (answer.ok() && answer->page) return on_exported(job, *answer->page);
+  if (job.action == Action::kWrite) {
+    ++report_.written;
+    journal_.mark_complete(job.key.bucket, job.key.whole.key);
+    return BulkStep::kDone;
   }
+  if (job.action == Action::kDelete) {
+    ++report_.deleted;
+    return BulkStep::kDone;
+  }
+  return answer.ok() && answer->exists ? skip() : write_next(job);
+}
+
+BulkStep RestoreWriter::on_exported(Job& job, const ExportPage& page) {
+  const WholeKey& whole = job.key.whole;
+  const auto found = std::find_if(page.keys.begin(), page.keys.end(),
+                                  [&whole](const ExportedKey& one) { return one.whole.key == whole.key; });
+  if (found == page.keys.end()) return write_next(job);
+  if (job.action == Action::kWriteIfDifferent) {
+    if (found->whole != whole || !page.degraded.empty()) return write_next(job);
+  } else if (is_part_of(found->whole, whole)) {
+    return write_next(job);
+  } else if (options_.mode == RestoreMode::kEmpty) {
+    return fail(job, invalid_argument("it has a value that is not from this backup; use --mode missing to "
+                                      "keep that, or --mode overwrite to replace it"));
+  }
+  return skip();
+}
+
+BulkStep RestoreWriter::write_next(Job& job) {
+  job.action = Action::kWrite;
+  return BulkStep::kContinue;
+}
+
+BulkStep RestoreWriter::skip() {
+  ++report_.skipped;
+  return BulkStep::kDone;
+}
+
+BulkStep RestoreWriter::fail(const Job& job, const Status& why) {
   is_forbidden_ |= why.code() == StatusCode::kForbidden;
   // The key may be on too few owners. A get could find it there, so the next run must not skip it. In a
   // consistent bucket, a get shows only what a majority holds.
@@ -189,9 +155,7 @@ void RestoreWriter::on_failure(uint64_t id, const Status& why) {
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
   report_.failures.push_back(
       {job.key.bucket, job.key.whole.key, job.may_be_applied ? unknown_outcome(why.message()) : why});
-  forget(id);
+  return BulkStep::kDone;
 }
-
-void RestoreWriter::forget(uint64_t id) { bytes_held_ -= jobs_.extract(id).mapped().bytes; }
 
 }  // namespace ringkv::backup

@@ -25,6 +25,11 @@ class AnswerQueue {
     if (wakes) added_.notify_one();
   }
 
+  std::vector<Answer> take_arrived() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(answers_, {});
+  }
+
   // Waits for one answer, but not beyond `deadline`. It then waits briefly for more of the `awaited` ones,
   // because a commit answers many requests, and waking this thread for each would slow the store's down.
   std::vector<Answer> take(size_t awaited, std::optional<Clock::time_point> deadline = std::nullopt) {
