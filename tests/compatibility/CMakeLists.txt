@@ -8,8 +8,14 @@ set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 P
 set(with_old_programs upgrade aged_upgrade secure_upgrade tls_upgrade ordered_upgrade consistent_upgrade registers_upgrade
   interrupted_upgrade sites_upgrade limits_upgrade atomic_upgrade kvctl typed_values scripts slow_requests files
   redis_atomic group_watch moment_upgrade indexes_upgrade fingerprints_upgrade visit)
-foreach(name format_1 release_0_2 release_0_3 release_0_4 release_0_5 retired_boots ordered_buckets consistent_buckets
-  two_sites bucket_limits intents indexes bucket_map ${with_old_programs})
+set(with_fixtures format_1 release_0_2 release_0_3 release_0_4 release_0_5 release_0_6 retired_boots ordered_buckets
+  consistent_buckets two_sites bucket_limits intents indexes bucket_map)
+# Python cannot load a sanitized library.
+if(NOT RINGKV_SANITIZE)
+  list(APPEND with_fixtures shared_store)
+  list(APPEND with_old_programs shared_upgrade library)
+endif()
+foreach(name ${with_fixtures} ${with_old_programs})
   add_test(NAME compatibility.${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py -v)
   set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
   if(name IN_LIST with_old_programs)

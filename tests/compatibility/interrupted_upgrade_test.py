@@ -2,7 +2,7 @@
 
 The clients are those of that release, and one program keeps its client, its watch and its lock all the time.
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup:tests/redis:tests/clients \\
-    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04 | From05]
+    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04 | From05 | From06]
 """
 import json
 import subprocess
@@ -14,7 +14,7 @@ from clients import Counting, check_all_there
 from listings import listed
 from loads import STOPPING_IN_0_3, check_failures, kvctl_for_each_first_node, wait_for_more_writes
 from old_clients import Withdrawals, old_drivers
-from old_release import NEW, V0_3, V0_4, V0_5, VersionedCluster, old_python_environment
+from old_release import NEW, V0_3, V0_4, V0_5, V0_6, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, wait_converged, wait_hints_drained, wait_joined, wait_until
 from registers import BUCKET, Registers
 
@@ -129,7 +129,7 @@ class From05(InterruptedUpgrade):
         wait_until(lambda: n1.kvctl("index", "create", "issues", "by-n", "--field", "n:number").returncode == DONE,
                    "an index")
         fill(n1, issues, "issues")
-        withdrawals = self.enterContext(Withdrawals(self.enterContext(old_drivers(V0_5, self.nodes))))
+        withdrawals = self.enterContext(Withdrawals(self.enterContext(old_drivers(self.release, self.nodes))))
         self.loads.append(withdrawals)
         self.upgrade()
         self.check_nothing_is_lost()
@@ -137,6 +137,10 @@ class From05(InterruptedUpgrade):
         withdrawals.check_kept()
         for node in self.nodes:
             self.assertEqual(listed(node, "issues", "--index", "by-n"), list(issues))
+
+
+class From06(From05):
+    release = V0_6
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, VersionedCluster, program
+from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
@@ -160,6 +160,21 @@ class Session:
         self.run("index drop issues by-n")
         self.output("--bucket issues scan --index by-n", WRONG_USE)
 
+    def use_verbs_of_0_6(self):
+        self.run("wait converged")
+        for command in ("repair --strict", "scrub --strict"):
+            self.report(command)
+        self.output("dump --r 1 --prefix hash")
+        self.run("tasks pause")
+        wait_until(lambda: all(member["paused_seconds"] for member in json.loads(self.run("--json tasks"))["members"]),
+                   "all members to pause")
+        create = "index create issues held --field n:number"
+        self.run(f"{create} --timeout 1s", NOT_FOUND)  # The pause holds the build, so the list gets a task.
+        wait_until(lambda: b"issues/held" in self.run("tasks"), "the build to be listed")
+        self.report("tasks")
+        self.run("tasks resume")
+        self.run(create)
+
     def lose_nodes(self):
         n2, n3 = self.cluster["n2"], self.cluster["n3"]
         n3.end()
@@ -206,6 +221,8 @@ def session_of(release, kvctl, nodes):
             session.use_verbs_of_0_3()
         if release not in (V0_1, V0_2, V0_3, V0_4):
             session.use_verbs_of_0_5()
+        if release not in (V0_1, V0_2, V0_3, V0_4, V0_5):
+            session.use_verbs_of_0_6()
         session.lose_nodes()
         session.change_the_ring()
     return session
@@ -261,6 +278,10 @@ class KvctlOf040(KvctlOf010):
 
 class KvctlOf050(KvctlOf010):
     old = V0_5
+
+
+class KvctlOf060(KvctlOf010):
+    old = V0_6
 
 
 class Comparison(unittest.TestCase):

@@ -24,6 +24,16 @@ def http_get(node: Node, path: str, **parameters: str) -> Any:
     return json.loads(body)
 
 
+def listed_over_http(node: Node, bucket: str, cursor: str, parameters: dict[str, str]) -> list[str]:
+    """Returns all keys of a scan that come after the cursor."""
+    keys = []
+    while cursor:
+        page = http_get(node, "/v1/keys", bucket=bucket, after=cursor, **parameters)
+        keys += [entry["key"] for entry in page["entries"]]
+        cursor = page["after"]
+    return keys
+
+
 def wait_for_erasure(node: Node, keys: int, expiring: int) -> None:
     """Waits until the node stores only its live keys, of which `expiring` have an expiry."""
     def is_erased() -> bool:

@@ -14,14 +14,14 @@ import tempfile
 
 from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
 
-V0_1, V0_2, V0_3, V0_4, V0_5, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "new"
+V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "new"
 # The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
 COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06",
            V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03", V0_4: "7ffef5723491fd210fafd9d3835ab2041e0effcd",
-           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011"}
+           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011", V0_6: "ffb32d7e33f608a9ca22ce1f0c7fb16793cbf788"}
 PROGRAMS = ("kvnode", "kvctl")
 MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",), V0_4: ("ringkv_shared",),
-                V0_5: ("ringkv_shared",)}
+                V0_5: ("ringkv_shared",), V0_6: ("ringkv_shared",)}
 
 
 def build(release, folder):
@@ -80,11 +80,17 @@ def old_kvctl(node, *words, code=DONE):
     return answer
 
 
+def library_of(version):
+    """Returns the path of the shared library. `version` is a release, or NEW for today's library."""
+    path = (BIN.resolve() if version == NEW else programs_of(version)).parent / "lib/libringkv.so.0"
+    assert path.exists(), f"{path} is missing; delete build/release-{version}, or complete RINGKV_OLD_BIN"
+    return path
+
+
 @contextlib.contextmanager
 def old_python_environment(release):
     """In this environment, Python imports the module and loads the shared library of a release."""
-    library = programs_of(release).parent / "lib/libringkv.so.0"
-    assert library.exists(), f"{library} is missing; delete build/release-{release}, or complete RINGKV_OLD_BIN"
+    library = library_of(release)
     with tempfile.TemporaryDirectory() as folder:
         module = pathlib.Path(folder) / "module.zip"
         subprocess.run(["git", "-C", ROOT, "archive", "--output", module, f"{COMMITS[release]}:python"], check=True)

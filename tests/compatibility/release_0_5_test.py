@@ -7,7 +7,7 @@ import unittest
 
 from backups import BackupCase, ctl
 from fixtures import FixtureCase, reserve_fixed_ports, unpack
-from listings import http_get, listed, wait_for_erasure, wait_for_usage
+from listings import listed, listed_over_http, wait_for_erasure, wait_for_usage
 from processes import Cluster, Node, dump
 from release_0_5 import (ARCHIVE, BUCKETS, INDEX, LASTING, NODES, PAGE_KEYS, PORTS, RECORDED, SCANS, alive, backed_up,
                          flags_of)
@@ -60,12 +60,7 @@ class Directories(FixtureCase):
             flags = flags_of(parameters)
             self.assertEqual(listed(self.n1, bucket, *flags), everything, name)
             self.assertEqual(listed(self.n1, bucket, *flags, "--after", scan["kvctl_cursor"]), rest, name)
-            keys, cursor = [], scan["http_cursor"]
-            while cursor:
-                page = http_get(self.n1, "/v1/keys", bucket=bucket, after=cursor, **parameters)
-                keys += [entry["key"] for entry in page["entries"]]
-                cursor = page["after"]
-            self.assertEqual(keys, rest, name)
+            self.assertEqual(listed_over_http(self.n1, bucket, scan["http_cursor"], parameters), rest, name)
 
 
 class Backup(BackupCase):

@@ -9,7 +9,7 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, VersionedCluster
+from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, VersionedCluster
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -111,6 +111,10 @@ class UpgradeFrom040(UpgradeFrom030):
 
 class UpgradeFrom050(UpgradeFrom030):
     old = V0_5
+
+
+class UpgradeFrom060(UpgradeFrom030):
+    old = V0_6
 
 
 class UpgradeFrom020(UpgradeFrom030):

@@ -1,7 +1,8 @@
-"""Release 0.5.0 runs for a while on a directory of today's kvnode, and then today's kvnode comes back.
+"""An old release runs for a while on a directory of today's kvnode, and then today's kvnode comes back.
 
 A clean stop saves the bucket map (docs/internals/storage.md#the-bucket-map). 0.5.0 doesn't know the map, and leaves it
-in the store while it changes the keys. The stale map must never hide a key or falsify a count.
+in the store while it changes the keys. The stale map must never hide a key or falsify a count. 0.6.0 reads the
+map, and saves its own.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup python3 tests/compatibility/visit_test.py
 """
@@ -12,13 +13,13 @@ import unittest
 
 from backups import ctl, delete, fill
 from listings import listed, wait_for_erasure, wait_for_usage
-from old_release import NEW, V0_5, program
+from old_release import NEW, V0_5, V0_6, program
 from processes import DONE, LONG, Node, wait_until
 
 # There are few keys for this many partitions. The visit therefore leaves some partitions unchanged, and puts keys into
 # others that had no key of their bucket.
 PARTITIONS = 64
-SHORT_TTL_S = 6  # These keys should outlast the visit. If a slow machine lets 0.5.0 erase them, the test still passes.
+SHORT_TTL_S = 6  # These keys should outlast the visit. If a slow machine erases them earlier, the test still passes.
 INDEX = "by-n"
 SKIPPED = "text"  # a key whose value the index can't list
 
@@ -30,6 +31,7 @@ def numbered(first: int, end: int) -> dict[str, str]:
 @unittest.skipUnless(LONG, "for --long")
 class VisitBy050(unittest.TestCase):
     maxDiff = None
+    visitor = V0_5
 
     def setUp(self) -> None:
         self.node = self.enterContext(Node("--partitions", str(PARTITIONS), http=True))
@@ -45,7 +47,7 @@ class VisitBy050(unittest.TestCase):
     def check_visit(self, ending: signal.Signals) -> None:
         self.write_before_the_visit()
         self.end(signal.SIGTERM)
-        self.start(V0_5)
+        self.start(self.visitor)
         self.write_during_the_visit()
         self.end(ending)
         time.sleep(max(0, self.all_expired_at - time.time()))
@@ -131,6 +133,10 @@ class VisitBy050(unittest.TestCase):
         delete(self.node, keys, bucket)
         for key in keys:
             del self.values[bucket][key]
+
+
+class VisitBy060(VisitBy050):
+    visitor = V0_6
 
 
 if __name__ == "__main__":
