@@ -47,6 +47,13 @@ class Outbox {
     envelopes_.emplace_back(to, std::forward<Body>(body), recorded_);
   }
 
+  // This message leaves at once, even if records were staged before it.
+  template <class Body>
+  void send_ahead_of_records(NodeId to, Body&& body) {
+    send(to, std::forward<Body>(body));
+    envelopes_.back().after_records = false;
+  }
+
   void record(MetaRecord record) {
     meta_records_.push_back(std::move(record));
     recorded_ = true;

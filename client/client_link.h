@@ -58,7 +58,7 @@ class ClientLink {
   void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
   void greet(WireCodec& codec, const std::string& token, Time now);
   Time greeted_at() const { return greeted_at_; }
-  void serve(Boot boot, bool takes_conditions = true, bool takes_atomic = true);
+  void serve(Boot boot, bool takes_conditions = true, bool takes_atomic = true, bool takes_runs = true);
   void close();  // by us
   void end();    // the connection is gone
 
@@ -66,6 +66,7 @@ class ClientLink {
   Boot boot() const { return boot_; }
   bool takes_conditions() const { return takes_conditions_; }  // as in Welcome
   bool takes_atomic() const { return takes_atomic_; }
+  bool takes_runs() const { return takes_runs_; }
 
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }
@@ -112,6 +113,7 @@ class ClientLink {
   bool is_local_ = false;
   bool takes_conditions_ = false;
   bool takes_atomic_ = false;
+  bool takes_runs_ = false;
 };
 
 }  // namespace ringkv

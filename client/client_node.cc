@@ -106,7 +106,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   rest_ = kRestFirst;
   disk_full_ = false;
   denied_ = false;
-  link.serve(welcome.boot, welcome.takes_conditions, welcome.takes_atomic);
+  link.serve(welcome.boot, welcome.takes_conditions, welcome.takes_atomic, welcome.takes_runs);
   return {};
 }
 

@@ -45,6 +45,11 @@ Status check_takes_write(const ClientLink& link, const ClientRequest& request) {
     return put->first_tried ? unknown_put(request, why)
                             : forbidden(why).with_reason(StatusReason::kAtomicUnsupported);
   }
+  if (put != nullptr && put->is_run() && !link.takes_runs()) {
+    const std::string why =
+        cat("the node at ", link.node().address(), " runs a release before 0.7.0, which has no bulk imports");
+    return put->first_tried ? unknown_put(request, why) : forbidden(why);
+  }
   if (put == nullptr || !put->if_revision || link.takes_conditions()) return {};
   const std::string why = cat("a write with a condition needs a consistent bucket, and the node at ",
                               link.node().address(), " runs a release before 0.3.0, which has none");

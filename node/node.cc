@@ -13,6 +13,7 @@
 #include "node/data_plane/life_metrics.h"
 #include "node/doors/resp/sentinel/candidates.h"
 #include "node/membership/older_forwarders.h"
+#include "node/membership/run_gate.h"
 #include "node/monitoring/serving.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
@@ -275,6 +276,9 @@ Life::Callbacks Node::life_callbacks() {
           .send =
               [this](NodeId to, const PeerMessage& message) {
                 if (lifecycle_.has_ended()) return;
+                if (member_ != nullptr &&
+                    must_withhold_run(to, message, life_->ring().description(), member_->greetings()))
+                  return;
                 const std::optional<PeerMessage> replacement =
                     member_ == nullptr ? std::nullopt
                                        : reply_for_older_forwarder(to, message, life_->ring().description(),
@@ -461,7 +465,8 @@ std::unique_ptr<AdmissionGate> Node::make_gate() {
           .refuse =
               [this](const Requester& requester, Status why) {
                 ports_.doors().answer(requester, {.status = std::move(why), .epoch = epoch()});
-              }});
+              },
+          .is_cluster_idle = [this] { return serving() && life_->is_cluster_idle(); }});
 }
 
 bool Node::takes(const ClientRequest& request) const {

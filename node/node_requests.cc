@@ -74,14 +74,26 @@ bool has_feature_for(const ClientPut& put, const RingDescription& ring) {
   return put.traits().feature == nullptr || ring.features.contains(put.traits().feature);
 }
 
-// A backup learns from this refusal that it must write an older format.
-Status check_all_have_fingerprints(const RingDescription& ring, const ClusterGreetings& greetings) {
-  for (const Member& one : ring.members) {
-    const Features* features = greetings.features_of(one);
-    if (features == nullptr || one.lost || features->contains(kFingerprintsFeature)) continue;
-    return forbidden(cat(one.name, " runs a release before 0.6.0, which has no fingerprints"));
-  }
-  return {};
+// Returns FORBIDDEN if the request needs a feature that the ring doesn't record, and a member is known to
+// lack it. A backup then writes an older format, and a restore sends single keys.
+Status check_unrecorded_feature(const ClientRequest& request, const RingDescription& ring,
+                                const ClusterGreetings& greetings) {
+  const auto check_all_have = [&](const char* feature, std::string_view lack) -> Status {
+    for (const Member& one : ring.members) {
+      const Features* features = greetings.features_of(one);
+      if (features == nullptr || one.lost || features->contains(feature)) continue;
+      return forbidden(cat(one.name, " runs a release before ", lack));
+    }
+    return {};
+  };
+  const auto* scan = std::get_if<ClientScan>(&request.body);
+  bool needs_fingerprints = scan != nullptr && scan->selection() != nullptr;
+  if (planted(Plant::kFingerprintsWithoutFeature)) needs_fingerprints = false;
+  if (needs_fingerprints) return check_all_have(kFingerprintsFeature, "0.6.0, which has no fingerprints");
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  bool needs_runs = put != nullptr && put->is_run();
+  if (planted(Plant::kRunWithoutFeature)) needs_runs = false;
+  return needs_runs ? check_all_have(kRunsFeature, "0.7.0, which has no bulk imports") : Status();
 }
 
 }  // namespace
@@ -104,7 +116,7 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   // Nearly every put and get has nothing to wait for. It skips the steps below, each of which would move it.
   const RingDescription& ring = life_.ring().description();
   auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && !put->is_atomic() && ring.open && has_feature_for(*put, ring) &&
+  if (put != nullptr && !put->is_atomic() && !put->is_run() && ring.open && has_feature_for(*put, ring) &&
       ring.find_bucket(put->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   auto* get = std::get_if<ClientGet>(&request.body);
@@ -115,13 +127,10 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
+  if (Status status = check_unrecorded_feature(request, ring, member_.greetings()); !status.ok())
+    return put != nullptr ? replies_.refuse_put(requester, std::move(status))
+                          : replies_.answer(requester, std::move(status));
   auto* scan = std::get_if<ClientScan>(&request.body);
-  bool needs_fingerprints = scan != nullptr && scan->selection() != nullptr;
-  if (planted(Plant::kFingerprintsWithoutFeature)) needs_fingerprints = false;
-  if (needs_fingerprints) {
-    if (Status status = check_all_have_fingerprints(ring, member_.greetings()); !status.ok())
-      return replies_.answer(requester, std::move(status));
-  }
   // The cut's own ring says which buckets exist.
   if (scan != nullptr && scan->reads_cut())
     return life_.on_cut_request(life_.arrival(requester, deadline), std::move(*scan));

@@ -13,6 +13,7 @@ namespace {
 
 // Who sends or takes them is busy for a millisecond, and requests of clients wait behind that.
 constexpr size_t kRecordsMax = 128;
+constexpr size_t kRecordsOfLongStepMax = 512;
 constexpr size_t kHeadsMax = 512;
 constexpr size_t kLeafBytesMax = size_t{1} << 20;  // of one that is looked at as a whole
 constexpr size_t kBytesReadMax = size_t{8} << 20;  // in a step that may send nothing of what it reads
@@ -72,7 +73,10 @@ class RangeWalk {
     return step_.sum_leaves && cursor_->valid() &&
            (slice_.entries.size() >= usual_entries() || bytes_ + leaf_bytes > step_.bytes_max);
   }
-  size_t usual_entries() const { return step_.records ? kRecordsMax : kHeadsMax; }
+  size_t usual_entries() const {
+    if (!step_.records) return kHeadsMax;
+    return step_.is_long ? kRecordsOfLongStepMax : kRecordsMax;
+  }
 
   Status walk_leaf(const std::string& upper, Leaf* sum) {
     for (; is_below(upper); cursor_->next()) {

@@ -63,6 +63,7 @@ struct RangeStep {
   WindowDigest known = {};
   size_t entries_max = SIZE_MAX;
   TokenRanges ranges = {kAllTokens};  // A walk sees only the records in these.
+  bool is_long = false;               // The step takes four times as many records. That delays clients.
 };
 
 struct RangeEntry {

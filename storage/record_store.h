@@ -119,6 +119,9 @@ class RecordStore {
     return under_way_ != 0 && audit_.is_changed_by(leaf, under_way_) ? under_way_ : 0;
   }
 
+  // Whether memory alone proves that the leaf has no record, staged or committed.
+  bool is_leaf_empty(LeafId leaf) const;
+
   // The next dot of this life. Each is used once.
   Dot next_dot() { return {actor_, ++counter_}; }
   const Actor& actor() const { return actor_; }
@@ -227,6 +230,7 @@ class RecordStore {
 
   BatchNumber open_batch() const { return journal_.next_number(); }
   bool has_staged() const { return !open_batch_->empty() || open_sync_ || floors_.has_changes(); }
+  size_t staged_keys() const { return pinned_.size(); }
   size_t staged_bytes() const { return open_batch_->bytes() + under_way_bytes_; }
 
   // Closes the open batch for writing elsewhere. One at a time, until committed().
@@ -296,6 +300,8 @@ class RecordStore {
   std::vector<Mark> committed_marks_;
   uint64_t mark_commits_ = 0;
   LeafTable leaves_;
+  // By partition. A record without versions has no hash, so no leaf shows it.
+  std::vector<bool> may_hold_bare_context_;
   MarkerCounts markers_;
   BucketMap bucket_map_;
   DueTimes due_times_;

@@ -91,6 +91,7 @@ enum class FrameType : uint8_t {
   kPinReply = 94,
   kIndexRead = 95,
   kIndexReadReply = 96,
+  kRunPut = 97,
 };
 
 struct Frame {

@@ -57,8 +57,9 @@ struct ClientPut {
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }
   bool is_atomic() const { return std::holds_alternative<EncodedAtomic>(change); }
+  bool is_run() const { return std::holds_alternative<EncodedRun>(change); }
   // Whether it replaces what its client has seen before, although the caller gave no context.
-  bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue; }
+  bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue && !is_run(); }
 };
 
 // What a put holds while it is under way.

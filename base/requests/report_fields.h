@@ -322,6 +322,7 @@ struct Fields<TransferReport> {
     field(&TransferReport::has_stuck_intents, {19, "", Form::kPlain, Shown::kNever});
     field(&TransferReport::indexes, {20, "indexes", Form::kUnlessEmpty});
     field(&TransferReport::background, {21, "", Form::kPlain, Shown::kNever});
+    field(&TransferReport::cluster_is_idle, {22, "", Form::kPlain, Shown::kNever});
   }
 };
 

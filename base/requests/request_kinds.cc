@@ -151,6 +151,7 @@ Status check_permitted(const Principal& principal, const ClientRequest& request)
         return missing_role(traits.name, principal, Role::kRead, bucket);
     }
   }
+  if (put != nullptr && put->is_run()) return missing_role("a bulk import", principal, Role::kAdmin, {});
   if (put != nullptr && put->ignore_size_limit)
     return missing_role("ignoring a bucket's size limit", principal, Role::kAdmin, {});
   if (put != nullptr && put->is_atomic()) return check_entries_permitted(principal, atomic_entries(*put));

@@ -1,5 +1,6 @@
 // content:  type (1 byte), number of siblings, {value, expiry}, number of entries, {name, value}
 // import:   content
+// run:      number of keys, {key, content}
 // page:     cursor, reason why it is degraded, {token (8 bytes), hash, key, content} up to the end
 // selected: cursor, reason, number of tokens, {token}, {bucket, token, hash, key, content} up to the end
 //
@@ -10,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/requests/run_limits.h"
 #include "base/text.h"
 
 namespace ringkv {
@@ -123,6 +125,43 @@ Result<WholeKey> decode_import(std::string_view key, std::string_view bytes) {
   if (!in.finished()) return invalid_argument(cat("key ", display_key(key), ": the import is malformed"));
   if (Status status = check_import(whole); !status.ok()) return status;
   return whole;
+}
+
+std::string encode_run_key(const WholeKey& whole) {
+  std::string bytes;
+  ByteWriter out(bytes);
+  out.string(whole.key);
+  write_content(whole, out);
+  return bytes;
+}
+
+std::string encode_run(std::span<const std::string_view> encoded_keys) {
+  std::string bytes;
+  ByteWriter out(bytes);
+  out.varint(encoded_keys.size());
+  for (const std::string_view key : encoded_keys) out.bytes(key);
+  return bytes;
+}
+
+Result<std::vector<WholeKey>> decode_run(std::string_view bytes) {
+  ByteReader in(bytes);
+  const uint64_t count = in.varint();
+  if (count == 0 || count > kRunKeysMax)
+    return invalid_argument(cat("a bulk import has ", count, " keys, and it must have 1 to ", kRunKeysMax));
+  std::vector<WholeKey> keys(count);
+  for (WholeKey& whole : keys) {
+    whole.key = read_any_string(in);
+    read_content(in, kImportEntriesMax, whole);
+  }
+  if (!in.finished()) return invalid_argument("the bulk import is malformed");
+  for (const WholeKey& whole : keys) {
+    if (Status status = check_import(whole); !status.ok()) return status;
+  }
+  return keys;
+}
+
+size_t keys_in_run(std::string_view bytes) {
+  return std::min<uint64_t>(ByteReader(bytes).varint(), kRunKeysMax);
 }
 
 void encode_export_start(std::string_view after, std::string_view degraded, std::string& out) {

@@ -17,6 +17,14 @@ std::string encode_import(const WholeKey& whole);
 // INVALID_ARGUMENT or TOO_LARGE, also if check_import() refuses the result.
 Result<WholeKey> decode_import(std::string_view key, std::string_view bytes);
 
+// Returns what the key adds to a run.
+std::string encode_run_key(const WholeKey& whole);
+std::string encode_run(std::span<const std::string_view> encoded_keys);
+// Checks each key as decode_import() does. A run has between one and kRunKeysMax keys.
+Result<std::vector<WholeKey>> decode_run(std::string_view bytes);
+// Returns the number of keys that the run claims to have, without checking them.
+size_t keys_in_run(std::string_view bytes);
+
 // A page is its start, followed by its keys.
 void encode_export_start(std::string_view after, std::string_view degraded, std::string& out);
 void encode_exported_key(const ExportedKey& exported, std::string& out);

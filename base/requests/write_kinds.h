@@ -68,7 +68,15 @@ struct EncodedAtomic {
   std::shared_ptr<AtomicTurn> turn = {};  // only within a node
 };
 
-using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport, EncodedAtomic>;
+// A run of imports in one bucket and partition (base/requests/whole_key_codec.h). The put has the key of the
+// first one. Messages call it a bulk import. Every member must also have kRunsFeature.
+struct EncodedRun {
+  static constexpr WriteTraits kTraits{"bulk-import", kTypedValuesFeature, ReadFirst::kIfAsked,
+                                       StampedBy::kFirstOwner, false};
+  std::string bytes;
+};
+
+using WriteChange = std::variant<PutValue, Delete, EncodedUpdate, EncodedImport, EncodedAtomic, EncodedRun>;
 
 const WriteTraits& traits_of(const WriteChange& change);
 // Returns the bytes that travel with the write. A delete has none.

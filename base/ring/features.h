@@ -72,12 +72,16 @@ inline constexpr const char* kIndexesFeature = "indexes";
 // feature.
 inline constexpr const char* kFingerprintsFeature = "fingerprints";
 
+// The node takes runs of imports, and their copies (docs/internals/runs.md). It stores them as ordinary
+// records, so the ring never records this feature.
+inline constexpr const char* kRunsFeature = "runs";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
   return {kAtomicWritesFeature,      kBucketDropFeature, kBucketLimitsFeature, kClusterSecretFeature,
           kConsistentBucketsFeature, kCutsFeature,       kIndexesFeature,      kOrderedBucketsFeature,
           kRetiredBootsFeature,      kSitesFeature,      kTlsFeature,          kTypedValuesFeature,
-          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature};
+          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature, kRunsFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

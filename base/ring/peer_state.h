@@ -109,6 +109,7 @@ struct PeerState {
   // The latest pause of tasks that it has heard of. `kvctl tasks resume` sets one that ends at 0.
   WallMicros tasks_paused_until = 0;
   WallMicros tasks_pause_set_at = 0;
+  bool is_idle = false;  // It has had no clients lately (node/data_plane/idleness.h).
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

@@ -320,6 +320,8 @@ struct TransferReport {
   bool has_stuck_intents = false;             // An atomic write's lock on a key can't be settled.
   std::vector<IndexProgress> indexes = {};    // in order of bucket and name
   std::optional<TaskReport> background = {};  // Releases before 0.6.0 don't report it.
+  // No member has had clients lately, apart from backups and restores. Releases before 0.7.0 never say so.
+  bool cluster_is_idle = false;
 };
 
 struct RepairReport {

@@ -10,6 +10,8 @@
 #include "base/requests/atomic_codec.h"
 #include "base/requests/atomic_turn.h"
 #include "base/requests/reply_size.h"
+#include "base/requests/run_limits.h"
+#include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "node/slow/finished_request.h"
 #include "replication/coordinator/coordinator.h"
@@ -92,6 +94,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
   tracked.party = party_of(caller, put);
   tracked.arrived_at = ticket.arrived_at;
   tracked.waited = {};
+  tracked.run_keys = 0;
   tracked.stage = Stage::kNotStarted;
   const auto describe = [&](const auto& body, std::string_view operation, std::string_view key,
                             size_t bytes) {
@@ -115,6 +118,19 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
     tracked.weight = kPlacesOfPage;
   }
   return tracked;
+}
+
+// The window can't bound runs, because no request weighs more than a few places in it.
+Status AdmissionGate::admit_run(const ClientRequest& request, Tracked& tracked) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put == nullptr || !put->is_run()) return {};
+  const size_t keys = keys_in_run(payload_of(put->change));
+  if (run_keys_ + keys > (parts_.is_cluster_idle() ? kRunKeysWhenIdleMax : kRunKeysBesideClientsMax))
+    return overloaded(cat("bulk imports of ", run_keys_, " keys are under way: slow down and try again"));
+  tracked.weight = places_for(tracked.bytes, keys);
+  tracked.run_keys = keys;
+  run_keys_ += keys;
+  return {};
 }
 
 Duration AdmissionGate::round_trip_for(const std::string& bucket, const AskedScope& scope) const {
@@ -159,6 +175,10 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
                            const Requester& requester) {
   const Time now = ticket.arrived_at;
   Tracked& tracked = track(ticket, caller, request);
+  if (Status status = admit_run(request, tracked); !status.ok()) {
+    ++refused_;
+    return parts_.refuse(requester, std::move(status));
+  }
   if ((has_free_place(now) && queue_.size() == 0) || queue_.is_idle(tracked.party) ||
       takes_over_locked_keys(request)) {
     count_as_running(tracked);
@@ -233,6 +253,7 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
     queue_.on_ended(tracked.party, tracked.weight);
   }
   if (tracked.stage == Stage::kStuck) stuck_ -= tracked.weight;
+  run_keys_ -= tracked.run_keys;
   // Quick failures say nothing about the cluster's capacity.
   if (reply.status.ok() || reply.status.code() == StatusCode::kConditionFailed)
     window_.on_success(tracked.weight, tracked.arrived_at + tracked.waited, tracked.delay, now);
@@ -327,7 +348,7 @@ void AdmissionGate::fail_all(const Status& why) {
   is_advancing_ = was_advancing;
   requests_.clear();
   queue_ = {};
-  running_ = stuck_ = 0;
+  running_ = stuck_ = run_keys_ = 0;
 }
 
 void AdmissionGate::add_to(Metrics& metrics) const {

@@ -40,6 +40,7 @@ class AdmissionGate final : public AdmissionPlaces {
     // Each of these two callbacks must lead to a call of on_answered(), which may happen before it returns.
     std::function<void(const Caller&, ClientRequest&&, const Requester&)> start;
     std::function<void(const Requester&, Status)> refuse;
+    std::function<bool()> is_cluster_idle = [] { return false; };
   };
 
   AdmissionGate(const Settings& settings, Parts parts);
@@ -88,10 +89,12 @@ class AdmissionGate final : public AdmissionPlaces {
     std::unique_ptr<Waiting> waiting;
     RequestNote note;
     size_t bytes = 0;
+    size_t run_keys = 0;
   };
   using Table = std::unordered_map<Number, Tracked>;
 
   Tracked& track(const RequestTicket& ticket, const Caller& caller, const ClientRequest& request);
+  Status admit_run(const ClientRequest& request, Tracked& tracked);
   Duration round_trip_for(const std::string& bucket, const AskedScope& scope) const;
   size_t unused_places(Time now);
   bool has_free_place(Time now) { return unused_places(now) > 0; }
@@ -120,7 +123,8 @@ class AdmissionGate final : public AdmissionPlaces {
   size_t running_ = 0;
   size_t stuck_ = 0;
   size_t forwarded_to_stalled_ = 0;
-  size_t lent_ = 0;  // The gets of index pages take these places besides.
+  size_t lent_ = 0;      // The gets of index pages take these places besides.
+  size_t run_keys_ = 0;  // of the runs that are running or waiting
 
   Time next_look_at_{};
   Duration round_trip_{};  // to the farthest member

@@ -40,7 +40,7 @@ template <class Body>
 constexpr bool kIsForClients = std::is_same_v<Body, ReplicaGet> || std::is_same_v<Body, ReplicaPut> ||
                                std::is_same_v<Body, ReplicaScan> || std::is_same_v<Body, RegisterPrepare> ||
                                std::is_same_v<Body, RegisterAccept> || std::is_same_v<Body, RegisterRead> ||
-                               std::is_same_v<Body, IndexRead>;
+                               std::is_same_v<Body, IndexRead> || std::is_same_v<Body, RunPut>;
 
 template <class Core, class Body>
 concept TakesWithSender = requires(Core& core, Body body, MessageOutbox& outbox) {
@@ -110,6 +110,7 @@ Life::Life(Environment& environment, NodeId self, const Settings& settings, Open
                           report.has_stuck_intents = atomic_writes_.has_stuck_intents();
                           report.indexes = index_check_.progress();
                           report.background = tasks_.report(environment_.clock.now());
+                          report.cluster_is_idle = is_cluster_idle();
                         }},
                    *ring_, store_, hints_, wholeness_, opened.buckets_erased_record),
       index_check_({coordinator_.view(), store_, coordinator_.puts_refused(), settings.scrub_interval},
@@ -572,6 +573,8 @@ void Life::pace_transfers(TransferPace::Second second) {
   second.member_is_away = has_unreachable_member(ring_view());
   second.has_just_returned = !paced_at_ || now > *paced_at_ + kPaceGapOfAbsence;
   paced_at_ = now;
+  idleness_.set_others_idle(second.cluster_is_idle);
+  second.cluster_is_idle = idleness_.is_cluster_idle(now);
   convergence_.pace_transfers(second);
   tasks_.on_second(second.requests + std::exchange(requests_of_peers_, 0), now);
 }
@@ -604,7 +607,8 @@ PeerState Life::summary() const {
           .hint_waits = convergence_.missing_writes().longest_hint_waits(environment_.clock.now()),
           .retired_head = retirement().stored_head().digest,
           .closed_retired_head = retirement().has_closed_head(),
-          .synced_batch = committer_.synced_write_batch()};
+          .synced_batch = committer_.synced_write_batch(),
+          .is_idle = idleness_.is_node_idle(environment_.clock.now())};
 }
 
 Fitness Life::disk_fitness() const {

@@ -23,6 +23,7 @@
 #include "node/data_plane/environment.h"
 #include "node/data_plane/group_names.h"
 #include "node/data_plane/hint_overflow_log.h"
+#include "node/data_plane/idleness.h"
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
 #include "node/data_plane/map_builder.h"
@@ -94,6 +95,8 @@ class Life final : public DataPlane, private Committer::Observer {
   template <class Request>
   requires std::is_object_v<Request>  // Only rvalues are taken.
   void on_request(const Arrival& arrival, Request&& request) {
+    if constexpr (requires { idleness_.on_request(request, arrival.now); })
+      idleness_.on_request(request, arrival.now);
     MessageOutbox outbox;
     if constexpr (std::is_same_v<Request, ClientScrub>) {
       scrubber_.on(arrival, request, outbox);
@@ -108,6 +111,7 @@ class Life final : public DataPlane, private Committer::Observer {
     }
     perform(outbox);
   }
+  bool is_cluster_idle() const { return idleness_.is_cluster_idle(environment_.clock.now()); }
   // Requests for the CutKeeper.
   template <class Request>
   void on_cut_request(const Arrival& arrival, Request request) {
@@ -320,6 +324,7 @@ class Life final : public DataPlane, private Committer::Observer {
                                                 &index_scans_, &scrubber_,    &convergence_, &tasks_};
   bool converging_ = true;
   HintOverflowLog hint_overflow_log_{environment_.log, settings_.hint_budget_bytes};
+  Idleness idleness_;
   std::optional<Time> paced_at_;
   uint64_t requests_of_peers_ = 0;  // since then
   CorrectedClock clock_{environment_.clock, environment_.log};

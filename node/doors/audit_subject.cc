@@ -9,6 +9,7 @@
 #include "base/requests/atomic_codec.h"
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
+#include "base/requests/whole_key_codec.h"
 #include "base/ring/plan_step.h"
 #include "base/text.h"
 
@@ -155,6 +156,10 @@ AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
     for (const EncodedEntry& entry : atomic_entries(*put))
       add_audit_item(with_keys ? cat(entry.bucket, "/", entry.key) : std::string(entry.bucket),
                      subject.target);
+    return subject;
+  }
+  if (const auto* put = std::get_if<ClientPut>(&request.body); put != nullptr && put->is_run()) {
+    subject.detail = cat("keys ", keys_in_run(payload_of(put->change)));
     return subject;
   }
   const std::string* key = visit_body([](const auto& body) { return key_or_prefix_of(body); }, request.body);

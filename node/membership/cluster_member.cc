@@ -558,7 +558,7 @@ void ClusterMember::keep_backup_times(const BackupTimes& heard, const ClusterTim
 
 // Who can't be reached takes nothing in, but may know a limit.
 void ClusterMember::pace_transfers() {
-  TransferPace::Second second;
+  TransferPace::Second second{.cluster_is_idle = true};
   const ClusterTime time = cluster_time();
   for (const Member& member : ring().description().members) {
     const PeerState* state = gossip_->find(member.node);
@@ -567,6 +567,7 @@ void ClusterMember::pace_transfers() {
     tasks_paused_until_.hear(state->tasks_paused_until, state->tasks_pause_set_at);
     keep_backup_times(state->backups, time);
     if (!view_.is_reachable(member.node)) continue;
+    if (member.node != settings_.self.node && !state->is_idle) second.cluster_is_idle = false;
     second.most_taken_in = std::max(second.most_taken_in, state->taken_in);
     if (state->bears == 0) continue;
     second.least_of_others =

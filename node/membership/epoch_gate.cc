@@ -23,6 +23,10 @@ struct StaleAnswer<ReplicaPut> {
   using Type = ReplicaPutAck;
 };
 template <>
+struct StaleAnswer<RunPut> {
+  using Type = ReplicaPutAck;
+};
+template <>
 struct StaleAnswer<HintPut> {
   using Type = ReplicaPutAck;
 };
@@ -62,6 +66,7 @@ constexpr bool kIsRequest = requires {
 size_t bytes_of(const PeerMessage& message) {
   constexpr size_t kAnyBytes = 256;
   if (const auto* put = std::get_if<ReplicaPut>(&message)) return kAnyBytes + put->record->size();
+  if (const auto* run = std::get_if<RunPut>(&message)) return kAnyBytes + run->records->size();
   if (const auto* hint = std::get_if<HintPut>(&message)) return kAnyBytes + hint->record->size();
   if (const auto* accept = std::get_if<RegisterAccept>(&message)) return kAnyBytes + accept->record->size();
   const auto* forwarded = std::get_if<ForwardedRequest>(&message);

@@ -154,7 +154,8 @@ void RoundSource::read(uint64_t ticket, MessageOutbox& outbox) {
                                                    .records = asked.records,
                                                    .sum_leaves = true,
                                                    .through = asked.through,
-                                                   .known = asked.known}});
+                                                   .known = asked.known,
+                                                   .is_long = environment_.pace.allows_long_slices()}});
 }
 
 bool RoundSource::on(RangeRead& read, MessageOutbox& outbox) {

@@ -27,6 +27,7 @@ void TransferPace::on_second(const Second& second) {
   taken_in_now_ = 0;
   of_tasks_ = std::exchange(of_tasks_now_, 0);
   limit_ = second.limit == 0 ? 0 : std::clamp(second.limit, kLeastLimit, kMost);
+  cluster_is_idle_ = second.cluster_is_idle;
   learn(second);
   const uint64_t others_bear = second.has_just_returned ? kLeast : second.least_of_others;
   const uint64_t all_bear = others_bear == 0 ? bears_ : std::min(bears_, others_bear);

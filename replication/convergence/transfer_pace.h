@@ -56,6 +56,7 @@ class TransferPace {
     uint64_t most_taken_in = 0;    // by any member, this one too, in a second
     bool member_is_away = false;
     bool has_just_returned = false;  // this node has just started, or has stood still
+    bool cluster_is_idle = false;    // No member has had clients lately (node/data_plane/idleness.h).
   };
   void on_second(const Second& second);
 
@@ -73,6 +74,9 @@ class TransferPace {
   Duration charge_hint(uint64_t bytes, Time now);
   Duration charge_task(const DiskWork& work);
 
+  // Long slices cost less for each record, but clients would wait behind them, and a low limit would be
+  // overshot.
+  bool allows_long_slices() const { return cluster_is_idle_ && pace_ >= kFirst; }
   uint64_t bytes_per_second() const { return pace_; }
   uint64_t limit() const { return limit_; }
   uint64_t bears() const { return bears_; }                // this node, without a limit
@@ -106,6 +110,7 @@ class TransferPace {
   uint64_t least_p99_us_ = 0;      // at the least pace, while these transfers last; 0: not known
   uint64_t least_sum_us_ = 0;      // of the seconds in a row in which that has not helped
   uint64_t least_seconds_ = 0;
+  bool cluster_is_idle_ = false;
   bool strained_ = false;
   bool grows_fast_ = true;
   int64_t balance_ = 0;

@@ -68,6 +68,16 @@ Status check_atomic(const RingDescription& ring, const ClientPut& put) {
   return {};
 }
 
+// A run would bypass the registers of a consistent bucket.
+Status check_run(const ClientPut& put, const BucketDescription& bucket) {
+  bool is_consistent = bucket.is_consistent();
+  if (planted(Plant::kRunOfRegisters)) is_consistent = false;
+  if (is_consistent)
+    return invalid_argument(
+        cat("bucket ", display_key(put.bucket), " is consistent, so it takes no bulk import"));
+  return put.context ? invalid_argument("a bulk import has no context") : Status();
+}
+
 // A step names the stored name of its bucket, so that it never reaches a later bucket with the same name.
 Result<const BucketDescription*> bucket_of_step(const RingDescription& ring, const ClientPut& put) {
   const BucketDescription* bucket = ring.find_stored_bucket(put.bucket);
@@ -87,6 +97,7 @@ Result<const BucketDescription*> check_put(const RingDescription& ring, const Cl
   if (!bucket.ok()) return bucket;
   if (Status status = check_payload(put.key, put.change); !status.ok()) return status;
   if (Status status = check_ttl(put.ttl_ms.value_or(0)); !status.ok()) return status;
+  if (Status status = put.is_run() ? check_run(put, **bucket) : Status(); !status.ok()) return status;
   if ((*bucket)->is_consistent()) {
     if (put.w != 0) return not_for_consistent_bucket(put.bucket, "--w");
     if (put.durability == Durability::kBuffered)
@@ -122,6 +133,20 @@ Result<WriteTargets> write_targets(const RingView& view, Partition partition, ui
   const Result<uint32_t> needed_next = quorum_for("w", asked, bucket_default, targets.lists.next.size());
   if (!needed_next.ok()) return needed_next.status();
   targets.needed_next = *needed_next;
+  return targets;
+}
+
+Result<WriteTargets> run_targets(const RingView& view, Partition partition, uint32_t asked,
+                                 const BucketDescription& bucket, RequestScope scope) {
+  Result<WriteTargets> targets = write_targets(view, partition, asked, bucket, scope);
+  if (planted(Plant::kRunNeedsOnlyW)) return targets;
+  if (!targets.ok()) return targets;
+  const auto read_quorum_of = [&](const std::vector<NodeId>& owners) {
+    return *quorum_for("r", 0, scope.default_r(bucket), owners.size());
+  };
+  targets->needed = std::max(targets->needed, read_quorum_of(targets->lists.present));
+  if (!targets->lists.next.empty())
+    targets->needed_next = std::max(targets->needed_next, read_quorum_of(targets->lists.next));
   return targets;
 }
 

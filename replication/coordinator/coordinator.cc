@@ -62,7 +62,7 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   const std::string stored = (*bucket)->stored_name();
   Place place =
       environment_.view.place(stored, put.key, put.hashes && stored == put.bucket ? &*put.hashes : nullptr);
-  if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value && !put.is_atomic() &&
+  if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value && !put.is_atomic() && !put.is_run() &&
       !finishes_atomic_write(put))
     hot_keys_.count({put.step ? (*bucket)->name : put.bucket, put.key, true}, place, arrival.wall_now);
   if (put.is_atomic() && only_reads(atomic_entries(put))) put.operation = {};  // It may simply run again.
@@ -112,7 +112,9 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                                  arrival.is_for_typed_value || bucket.is_consistent() || !declined.empty();
   if (is_first || (is_owner && !needs_first_owner)) {
     refused = check_may_stamp(put, bucket, place, scope);
-    if (refused.ok() && bucket.is_consistent())
+    bool is_register = bucket.is_consistent();
+    if (planted(Plant::kRunOfRegisters) && put.is_run()) is_register = false;
+    if (refused.ok() && is_register)
       return registers_->write(arrival, std::move(put), bucket, std::move(place), outbox);
     if (refused.ok()) {
       if (planted(Plant::kImportWithoutRead) && std::holds_alternative<EncodedImport>(put.change))

@@ -35,6 +35,7 @@ class PutRequest {
     RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
     RequestScope scope = {};
+    bool is_run = false;  // `key` and `place` are then those of its first key.
   };
 
   // It asks owners what there is to replace; nothing has been stamped.
@@ -53,7 +54,7 @@ class PutRequest {
   struct Stamping {};
   // Stamped: the record is on its way to all owners.
   struct Replicating {
-    SharedBytes record;
+    SharedBytes record;  // of a run: all its records
     CausalContext context;
     bool siblings_stay = false;
     PutCopies copies;

@@ -46,8 +46,9 @@ RequestTiming timing_of(const PutRequest& put, NodeId self, Time now) {
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
                  RequestScope scope, bool stamps_updates, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket, scope);
-  const bool stand_ins = environment_.settings.hints && !put.primary;
+  const Result<WriteTargets> targets =
+      (put.is_run() ? run_targets : write_targets)(view, place.partition, put.w, bucket, scope);
+  const bool stand_ins = environment_.settings.hints && !put.primary && !put.is_run();
   if (Status status = targets.ok() ? check_reachable(view, put.key, *targets, stand_ins) : targets.status();
       !status.ok())
     return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
@@ -55,9 +56,13 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const OnTyped on_typed = typed_rule_for(put, stamps_updates);
   auto original = on_typed == OnTyped::kDecline ? std::make_unique<ClientPut>(put) : nullptr;
   const size_t bytes = bytes_of(put);
-  Result<StampDraft> draft =
-      draft_stamp(put, {arrival, bucket, place, environment_.clock_doubt, environment_.settings.durability,
-                        environment_.settings.programs});
+  Result<StampDraft> draft = draft_stamp(put, {arrival,
+                                               bucket,
+                                               place,
+                                               environment_.clock_doubt,
+                                               environment_.settings.durability,
+                                               environment_.settings.programs,
+                                               {view.ring().partitions(), environment_.settings.token}});
   if (!draft.ok()) return environment_.refuse(arrival, put, place.tag, draft.status(), outbox);
   draft->stamp.on_typed = on_typed;
 
@@ -76,7 +81,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .held_bytes = bytes,
                                   .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
                                   .api_token = put.token,
-                                  .scope = scope},
+                                  .scope = scope,
+                                  .is_run = put.is_run()},
                 arrival.now);
   puts_.at(request).original() = std::move(original);
   wake_at(request, arrival.deadline);
@@ -87,6 +93,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const bool alone = view.ring().read_list(targets->partition).size() == 1 &&
                      targets->lists.present.size() == 1 && targets->lists.next.empty();
   const Moment moment{arrival.now, arrival.wall_now};
+  if (put.is_run()) return stamp_run(request, std::move(draft->run), moment, outbox);
   if (draft->update) return start_update(request, *std::move(draft), alone, moment, outbox);
   if (!alone && !put.context && reads_versions(put))
     return read_first(request, std::move(draft->stamp), moment, outbox);
@@ -196,6 +203,13 @@ void Puts::stamp(RequestNumber request, StampPut&& stamp, Moment moment, Message
   outbox.apart([&] { environment_.settings.replica->on(std::move(stamp), moment, outbox); });
 }
 
+void Puts::stamp_run(RequestNumber request, std::vector<StampPut> stamps, Moment moment,
+                     MessageOutbox& outbox) {
+  outbox.apart([&] {
+    environment_.settings.replica->on(StampRun{request, std::move(stamps)}, moment, outbox);
+  });
+}
+
 void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest put = puts_.take(request);
   environment_.held_bytes -= put.asked().held_bytes;
@@ -232,7 +246,10 @@ void Puts::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     if (replicating->copies.settled()) end_lingering(request);
     return;
   }
-  if (replicating->copies.reached()) return finish(request, receipt_of(put), moment, outbox);
+  const bool awaits_slow_owner =
+      put.asked().is_run && !replicating->copies.settled() && moment.now < end_of_patience(put);
+  if (replicating->copies.reached() && !awaits_slow_owner)
+    return finish(request, receipt_of(put), moment, outbox);
   if (replicating->copies.possible()) return;
   finish(request, unknown_outcome(put, "too few of its owners can acknowledge it"), moment, outbox);
 }
@@ -290,7 +307,7 @@ ClientReply Puts::receipt_of(const PutRequest& put) const {
   ClientReply reply;
   const PutCopies& copies = replicating.copies;
   reply.body = receipt(environment_.view, copies.held_by(), put.asked().sync, copies.hints_kept());
-  if (put.is_unchanged()) return reply;
+  if (put.is_unchanged() || put.asked().is_run) return reply;
   reply.seen = encode_client_context(replicating.context, put.asked().place.tag);
   if (!replicating.siblings_stay) std::get<PutReceipt>(reply.body).context = Context(reply.seen);
   return reply;

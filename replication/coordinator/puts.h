@@ -9,6 +9,10 @@
 //
 // An update first waits for a read of its key. From its stamp on it is a put like any other.
 //
+// A run of imports is one put too (docs/internals/runs.md). It leaves no hints and never lingers. Its answer
+// waits a while for all owners that can be reached, because a slow one would otherwise fall ever further
+// behind.
+//
 // Of a write there are three answers: ok; refused, before anything was stamped; unknown, afterwards.
 #pragma once
 
@@ -76,6 +80,7 @@ class Puts {
   void read_first(RequestNumber request, StampPut stamp, Moment moment, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void stamp(RequestNumber request, StampPut&& stamp, Moment moment, MessageOutbox& outbox);
+  void stamp_run(RequestNumber request, std::vector<StampPut> stamps, Moment moment, MessageOutbox& outbox);
   void return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox);
 
   // ---- puts_replicating.cc: what was stamped goes out
@@ -86,6 +91,11 @@ class Puts {
   void send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
                  MessageOutbox& outbox) const;
   void cancel(const std::vector<PutCopies::Hint>& hints, const PutRequest& put, MessageOutbox& outbox) const;
+  // Until this time, a run that has its quorum waits for its other owners.
+  static Time end_of_patience(const PutRequest& run);
+  bool leaves_hints(const PutRequest& put) const {
+    return environment_.settings.hints && !put.asked().is_run;
+  }
   void ask_keepers(RequestNumber request, PutRequest& put, Moment moment, MessageOutbox& outbox);
   void replicate_anew(RequestNumber request, Moment moment, MessageOutbox& outbox);
   // False: there is nobody to wait for, or no room to.

@@ -1,5 +1,6 @@
 // How a stamped put goes out: to its owners, and to those that keep hints for them.
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -15,6 +16,7 @@ using Replicating = PutRequest::Replicating;
 
 // A write that was stamped just before its deadline must still reach the other owners.
 constexpr Duration kCopyPatience = std::chrono::seconds(2);
+constexpr Duration kRunPatience = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -43,7 +45,8 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
   const PutRequest::Asked& asked = put.asked();
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(asked.bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
-  Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, *bucket, asked.scope);
+  Result<WriteTargets> targets = (asked.is_run ? run_targets : write_targets)(view, asked.place.partition,
+                                                                              asked.w, *bucket, asked.scope);
   // A ring that came meanwhile may have too few owners, or the site may be leaving. No number is enough then.
   constexpr uint32_t kNever = std::numeric_limits<uint32_t>::max();
   const bool has_all_owners = targets.ok() && !asked.scope.is_local();
@@ -52,7 +55,7 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
                    {.needed = targets.ok() ? targets->needed : kNever,
                     .needed_next = targets.ok() ? targets->needed_next : kNever,
                     .primary = asked.primary,
-                    .hints = environment_.settings.hints,
+                    .hints = leaves_hints(put),
                     .hint_delay = environment_.settings.hint_delay},
                    now);
   if (asked.scope.is_local()) copies.count_only(asked.scope.site, view);
@@ -65,7 +68,7 @@ void Puts::send_out(RequestNumber request, PutRequest& put, Moment moment, Messa
   PutCopies& copies = std::get<Replicating>(put.stage()).copies;
   for (const NodeId owner : copies.owners_without()) {
     if (owner != environment_.settings.self) send_copy(owner, request, put, outbox);
-    if (!environment_.settings.hints || !environment_.view.is_far(owner)) continue;
+    if (!leaves_hints(put) || !environment_.view.is_far(owner)) continue;
     const Duration delay = hint_delays_.of(owner, put.asked().deadline - moment.now);
     copies.set_hint_delay(owner, delay);
     wake_at(request, moment.now + delay);
@@ -73,12 +76,26 @@ void Puts::send_out(RequestNumber request, PutRequest& put, Moment moment, Messa
   for (const NodeId owner : copies.on_view(environment_.view)) {
     put.failures().add(owner, "can't be reached");
   }
-  if (environment_.settings.hints) wake_at(request, moment.now + environment_.settings.hint_delay);
+  if (leaves_hints(put)) wake_at(request, moment.now + environment_.settings.hint_delay);
+  if (put.asked().is_run) wake_at(request, end_of_patience(put));
+}
+
+// A slow owner must not make the run miss its deadline.
+Time Puts::end_of_patience(const PutRequest& run) {
+  const Time sent = std::get<Replicating>(run.stage()).copies.sent();
+  return sent + std::min<Duration>(kRunPatience, (run.asked().deadline - sent) / 2);
 }
 
 void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,
                      MessageOutbox& outbox) const {
   const PutRequest::Asked& asked = put.asked();
+  if (asked.is_run) {
+    return outbox.send(owner, RunPut{.request = request,
+                                     .bucket = asked.bucket,
+                                     .records = std::get<Replicating>(put.stage()).record,
+                                     .conflict = asked.conflict,
+                                     .deadline = asked.deadline + kCopyPatience});
+  }
   outbox.send(owner, ReplicaPut{.request = request,
                                 .place = owner == environment_.settings.self ? asked.place : Place(),
                                 .bucket = asked.bucket,
@@ -173,7 +190,7 @@ void Puts::replicate_anew(RequestNumber request, Moment moment, MessageOutbox& o
 
 bool Puts::linger(PutRequest& put, Moment moment, MessageOutbox& outbox) {
   auto& replicating = std::get<Replicating>(put.stage());
-  if (!environment_.settings.hints || replicating.copies.settled()) return false;
+  if (!leaves_hints(put) || replicating.copies.settled()) return false;
   const size_t bytes = lingering_bytes_of(put);
   if (lingering_ >= kLingeringMax || lingering_bytes_ + bytes > kLingeringBytesMax) {
     environment_.statistics.count_not_waited_for();

@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/limits.h"
+#include "base/plants.h"
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "replication/coordinator/scoped_operation.h"
@@ -29,6 +31,16 @@ Status take_contexts(const ClientPut& put, KeyTag tag, StampPut& stamp) {
     if (!seen.ok()) return seen.status();
     stamp.seen = std::move(*seen);
   }
+  return {};
+}
+
+Status take_import(WholeKey whole, StampPut& stamp) {
+  if (whole.type != ValueType::kString && stamp.conflict == Conflict::kLastWriterWins) {
+    return invalid_argument(
+        cat("key ", display_key(whole.key),
+            ": a last-writer-wins bucket drops concurrent writes, so it has no hashes or sets"));
+  }
+  stamp.imported = std::make_shared<const WholeKey>(std::move(whole));
   return {};
 }
 
@@ -70,12 +82,36 @@ struct Drafter {
   Status operator()(EncodedImport& encoded) const {
     Result<WholeKey> whole = decode_import(put.key, std::exchange(encoded.bytes, {}));
     if (!whole.ok()) return whole.status();
-    if (whole->type != ValueType::kString && draft.stamp.conflict == Conflict::kLastWriterWins) {
-      return with_key(put, StatusCode::kInvalidArgument,
-                      "a last-writer-wins bucket drops concurrent writes, so it has no hashes or sets");
+    return take_import(*std::move(whole), draft.stamp);
+  }
+
+  // Every key is checked before the first stamp. The versions name no operation, because a run that is
+  // repeated gives the same state.
+  Status operator()(EncodedRun& encoded) const {
+    Result<std::vector<WholeKey>> keys = decode_run(std::exchange(encoded.bytes, {}));
+    if (!keys.ok()) return keys.status();
+    draft.stamp.operation = {};
+    draft.stamp.seen = {};
+    draft.stamp.sync = true;
+    draft.run.reserve(keys->size());
+    for (WholeKey& whole : *keys) {
+      StampPut& stamp = draft.run.emplace_back(draft.stamp);
+      if (Status status = place_in_run(whole.key, stamp); !status.ok()) return status;
+      if (Status status = take_import(std::move(whole), stamp); !status.ok()) return status;
     }
-    draft.stamp.imported = std::make_shared<const WholeKey>(*std::move(whole));
     return {};
+  }
+
+  Status place_in_run(const std::string& key, StampPut& stamp) const {
+    if (setting.bucket.separator) {
+      if (Status status = check_ordered_key(key); !status.ok()) return status;
+    }
+    stamp.key = key;
+    stamp.place = place_of(setting.placement, stamp.bucket, key);
+    bool is_elsewhere = stamp.place.partition != setting.place.partition;
+    if (planted(Plant::kRunOfTwoPartitions)) is_elsewhere = false;
+    if (!is_elsewhere) return {};
+    return invalid_argument(cat("key ", display_key(key), " is not in the partition of its bulk import"));
   }
 };
 
@@ -101,6 +137,7 @@ Status check_encoding(const ClientPut& put) {
     return decode_update(update->bytes).status();
   if (const auto* whole = std::get_if<EncodedImport>(&put.change))
     return decode_import(put.key, whole->bytes).status();
+  if (const auto* run = std::get_if<EncodedRun>(&put.change)) return decode_run(run->bytes).status();
   return {};
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "replication/protocol/arrival.h"
 #include "replication/protocol/messages.h"
@@ -11,6 +12,7 @@ namespace ringkv {
 struct StampDraft {
   StampPut stamp;
   std::optional<StampUpdate> update = {};  // added to the stamp once the key has been read
+  std::vector<StampPut> run = {};          // The stamps of a run. `stamp` then holds only what they share.
 };
 
 struct StampSetting {
@@ -21,6 +23,7 @@ struct StampSetting {
   Duration clock_doubt;
   Durability durability;  // the default for a write that specifies none
   ProgramRunner* programs = nullptr;
+  Placement placement = {};  // for the other keys of a run
 };
 
 // Moves the payload out of `put`. If it returns an error, the write must be refused with it.

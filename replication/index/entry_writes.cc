@@ -33,16 +33,31 @@ Status correct_entries(Engine& engine, IndexBatch& work, Batch& batch) {
   return {};
 }
 
+struct NewEntry {
+  std::string entry;
+  std::string value;
+};
+
 // An entry that stays is not written again. If a build has yet to write it, the build's walk will.
-void renew_entries(const DueEntries& before, const DueEntries& after, IndexBatch& work, Batch& batch) {
+void renew_entries(const DueEntries& before, const DueEntries& after, std::vector<NewEntry>& added,
+                   Batch& batch) {
   for (const std::string& entry : before.entries) {
     if (!after.entries.contains(entry)) batch.erase(Family::kIndexes, entry);
   }
   const std::string value = after.entry_value();
   for (const std::string& entry : after.entries) {
     if (before.entries.contains(entry) && value == before.entry_value()) continue;
-    batch.put(Family::kIndexes, entry, value);
-    work.added.push_back(entry);
+    added.push_back({entry, value});
+  }
+}
+
+// The memtable takes entries faster in their order.
+void put_in_order(std::vector<NewEntry> added, IndexBatch& work, Batch& batch) {
+  std::sort(added.begin(), added.end(),
+            [](const NewEntry& a, const NewEntry& b) { return a.entry < b.entry; });
+  for (NewEntry& one : added) {
+    batch.put(Family::kIndexes, one.entry, one.value);
+    work.added.push_back(std::move(one.entry));
   }
 }
 
@@ -55,6 +70,7 @@ void list_changed_entries(const std::string& storage_key, const DueEntries& befo
 }
 
 Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
+  std::vector<NewEntry> added;
   for (const auto& [storage_key, change] : work.changes) {
     const auto named = work.buckets->find(bucket_in(storage_key));
     if (named == work.buckets->end()) continue;
@@ -63,7 +79,7 @@ Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
         change.was_absent ? DueEntries() : read_due_entries(engine, *work.buckets, storage_key);
     if (!before.ok()) return before.status();
     const DueEntries after = change.bytes ? DueEntries(bucket, storage_key, *change.bytes) : DueEntries();
-    renew_entries(*before, after, work, batch);
+    renew_entries(*before, after, added, batch);
     if (work.lists_changed_entries) list_changed_entries(storage_key, *before, after, work);
     for (const IndexDescription& index : bucket.indexes) {
       BuildState& state = work.states.at(index.id);
@@ -74,6 +90,7 @@ Status apply_changes(Engine& engine, IndexBatch& work, Batch& batch) {
       after.add_to(index, storage_key, state.counts);
     }
   }
+  put_in_order(std::move(added), work, batch);
   return {};
 }
 

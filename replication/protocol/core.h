@@ -38,6 +38,7 @@ class OwnReplica {
   virtual ~OwnReplica() = default;
 
   virtual void on(StampPut&& put, Moment moment, MessageOutbox& outbox) = 0;
+  virtual void on(StampRun&& run, Moment moment, MessageOutbox& outbox) = 0;
 };
 
 }  // namespace ringkv

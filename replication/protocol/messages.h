@@ -83,6 +83,14 @@ struct StampPut {
   OnTyped on_typed = OnTyped::kAsUsual;
   bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
   bool ignore_size_limit = false;
+  uint64_t run = 0;  // If it is part of a StampRun, the replica sets this to its ticket for the run.
+};
+
+// To the OwnReplica: make these blind imports, which lie in one partition (docs/internals/runs.md). They are
+// answered together like one StampPut. PutStamped::record then holds all their records (run_records.h).
+struct StampRun {
+  RequestNumber request = 0;
+  std::vector<StampPut> stamps;  // at least one
 };
 
 // To its coordinator, ahead of the record on its way to the disk: what goes to the other owners.
@@ -100,7 +108,7 @@ struct PutStamped {
 struct StampPutAck {
   RequestNumber request = 0;
   NodeId replica;
-  Status status;          // refused: nothing was stamped
+  Status status;          // refused: nothing was stamped, unless the code is UNKNOWN_OUTCOME
   bool declined = false;  // for OnTyped::kDecline; nothing was stamped
 };
 
@@ -133,6 +141,16 @@ struct SlicePut {
 
   RequestNumber request = 0;
   std::vector<Entry> entries;  // at least one
+  Time deadline;
+};
+
+// To an owner: merge the records of a stamped run. One ReplicaPutAck follows the sync of the last one. It is
+// ok only if the owner is complete, and if each record has replaced all versions that the owner held.
+struct RunPut {
+  RequestNumber request = 0;
+  std::string bucket;
+  SharedBytes records;  // as in run_records.h
+  Conflict conflict = Conflict::kSiblings;
   Time deadline;
 };
 
@@ -506,7 +524,7 @@ struct MessageKinds {
                    SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
                    RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
                    RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply,
-                   IndexRead, IndexReadReply, DiskJob, SlicePut>;
+                   IndexRead, IndexReadReply, DiskJob, SlicePut, RunPut>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

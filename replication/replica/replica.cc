@@ -1,6 +1,7 @@
 #include "replication/replica/replica.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "base/check.h"
@@ -8,6 +9,7 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
+#include "replication/protocol/run_records.h"
 #include "replication/replica/import_stamp.h"
 #include "replication/replica/update_stamp.h"
 #include "storage/record/storage_key.h"
@@ -95,65 +97,188 @@ void Replica::on(StampPut&& put, Moment moment, MessageOutbox& outbox) {
 void Replica::on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox) {
   if (from != settings_.self) put.place = place_of(settings_.placement, put.bucket, put.key);
   store_.prefetch(put.place);
-  take_merge(Change(std::in_place_type<Merge>, from, std::move(put)), moment, outbox);
-}
-
-void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
-  const bool is_new = slices_.emplace(slice.request, SliceUnderWay{slice.entries.size()}).second;
-  CHECK(is_new && !slice.entries.empty());
-  for (SlicePut::Entry& entry : slice.entries) {
-    if (planted(Plant::kSliceIgnoresFloor)) entry.floor = nullptr;
-    store_.prefetch(entry.place);
-    Change change(std::in_place_type<Merge>, settings_.self,
-                  ReplicaPut{.request = slice.request,
-                             .place = std::move(entry.place),
-                             .key = std::move(entry.key),
-                             .record = std::move(entry.record),
-                             .conflict = entry.conflict,
-                             .source = Source::kAntiEntropy,
-                             .sync = false,
-                             .deadline = slice.deadline,
-                             .floor = std::move(entry.floor)});
-    std::get<Merge>(change).in_slice = true;
-    if (planted(Plant::kSliceKeepsVotes)) std::get<Merge>(change).put.source = Source::kPut;
-    take_merge(std::move(change), moment, outbox);
-  }
-}
-
-// The slice's records may not be on the disk yet, even those that were here already.
-void Replica::end_in_slice(const Merge& merge, Status status, MessageOutbox& outbox) {
-  const auto at = slices_.find(merge.put.request);
-  CHECK(at != slices_.end());
-  SliceUnderWay& slice = at->second;
-  if (slice.status.ok()) slice.status = std::move(status);
-  --slice.merges_left;
-  bool may_acknowledge = slice.merges_left == 0;
-  if (planted(Plant::kSliceAckedEarly)) may_acknowledge = true;
-  if (may_acknowledge)
-    answer(settings_.self, store_.last_staged(), ReplicaPutAck{at->first, settings_.self, slice.status, {}},
-           outbox);
-  if (slice.merges_left == 0) slices_.erase(at);
-}
-
-void Replica::take_merge(Change&& change, Moment moment, MessageOutbox& outbox) {
-  Merge& merge = std::get<Merge>(change);
-  Status status = check_key(merge.put.key);
-  if (status.ok()) status = check_owned(merge.put.place, merge.put.key);
-  if (status.ok()) {
-    Result<RecordOutline> outline = decode_record_outline(*merge.put.record);
-    if (outline.ok() && !outline->head.context.stripped && !outline->head.absent()) {
-      merge.arriving = std::move(*outline);
-      merge.arriving.head.context.vector.read_marks_by(&store_.retired());
-      // A bare context may come from one that has made it up, without a hash.
-      merge.as_it_came = !merge.arriving.head.dots.empty();
-    } else {
-      status = outline.ok() ? corruption("another node sent an incomplete record") : outline.status();
-    }
-  }
-  if (status.ok()) status = check_room_for(merge.put.record->size());
-  if (!status.ok()) return refuse(merge, std::move(status), outbox);
+  Change change(std::in_place_type<Merge>, from, std::move(put));
+  if (Status status = check_arriving(std::get<Merge>(change)); !status.ok())
+    return refuse(std::get<Merge>(change), std::move(status), outbox);
   take(std::move(change), moment.now, moment.wall_now, outbox);
 }
+
+Status Replica::check_arriving(Merge& merge) const {
+  if (Status status = check_key(merge.put.key); !status.ok()) return status;
+  if (Status status = check_owned(merge.put.place, merge.put.key); !status.ok()) return status;
+  Result<RecordOutline> outline = decode_record_outline(*merge.put.record);
+  if (!outline.ok()) return outline.status();
+  if (outline->head.context.stripped || outline->head.absent())
+    return corruption("another node sent an incomplete record");
+  merge.arriving = std::move(*outline);
+  merge.arriving.head.context.vector.read_marks_by(&store_.retired());
+  // A bare context may come from one that has made it up, without a hash.
+  merge.as_it_came = !merge.arriving.head.dots.empty();
+  return check_room_for(merge.put.record->size());
+}
+
+// ---- runs
+
+void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
+  const uint64_t ticket =
+      runs_.open({OpenRun::Kind::kSlice, settings_.self, slice.request, slice.entries.size()});
+  RunRead read;
+  for (SlicePut::Entry& entry : slice.entries) {
+    if (planted(Plant::kSliceIgnoresFloor)) entry.floor = nullptr;
+    ReplicaPut put{.place = std::move(entry.place),
+                   .key = std::move(entry.key),
+                   .record = std::move(entry.record),
+                   .conflict = entry.conflict,
+                   .source = Source::kAntiEntropy,
+                   .sync = false,
+                   .deadline = slice.deadline,
+                   .floor = std::move(entry.floor)};
+    if (planted(Plant::kSliceKeepsVotes)) put.source = Source::kPut;
+    merge_in_run(ticket, read, std::move(put), moment, outbox);
+  }
+  read_for_run(std::move(read), slice.deadline, outbox);
+}
+
+void Replica::on(StampRun&& run, Moment moment, MessageOutbox& outbox) {
+  CHECK(!run.stamps.empty());
+  const StampPut& first = run.stamps.front();
+  Status status = check_owned(first.place, first.key);
+  if (status.ok()) status = check_takes_run();
+  // The stamps would replace only what this node holds, and its copy would count as a read.
+  bool is_complete = wholeness_.is_whole(first.place.partition);
+  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
+  if (status.ok() && !is_complete) status = not_whole().with_reason(StatusReason::kCannotPropose);
+  if (!status.ok()) return outbox.send(settings_.self, StampPutAck{run.request, settings_.self, status});
+
+  const Time deadline = first.deadline;
+  const uint64_t ticket =
+      runs_.open({OpenRun::Kind::kStamps, settings_.self, run.request, run.stamps.size()});
+  statistics_.keys_of_runs += run.stamps.size();
+  RunRead read;
+  for (const StampPut& stamp : run.stamps) store_.prefetch(stamp.place);
+  for (StampPut& stamp : run.stamps) {
+    stamp.run = ticket;
+    take_in_run(read, std::move(stamp), moment, outbox);
+  }
+  read_for_run(std::move(read), deadline, outbox);
+}
+
+void Replica::on(NodeId from, RunPut put, Moment moment, MessageOutbox& outbox) {
+  const std::vector<RunRecord> records = read_run_records(*put.records);
+  const Status status =
+      records.empty() ? corruption("another node sent a malformed bulk import") : check_takes_run();
+  if (!status.ok()) return outbox.send(from, ReplicaPutAck{put.request, settings_.self, status, {}});
+
+  const uint64_t ticket = runs_.open({OpenRun::Kind::kCopies, from, put.request, records.size()});
+  statistics_.keys_of_runs += records.size();
+  RunRead read;
+  for (const RunRecord& one : records) {
+    merge_in_run(ticket, read,
+                 {.place = place_of(settings_.placement, put.bucket, one.key),
+                  .key = std::string(one.key),
+                  .record = std::make_shared<const std::string>(one.record),
+                  .conflict = put.conflict,
+                  .source = Source::kPut,
+                  .sync = false,
+                  .deadline = put.deadline},
+                 moment, outbox);
+  }
+  read_for_run(std::move(read), put.deadline, outbox);
+}
+
+// A run doesn't wait long for a slow owner, so that owner must bound its own backlog.
+Status Replica::check_takes_run() const {
+  const size_t keys = store_.staged_keys() + latches_.size();
+  if (keys >= settings_.keys_before_run_max) return overloaded(cat(keys, " keys wait for the disk"));
+  return check_room_for(kRunBytesMax);
+}
+
+void Replica::merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Moment moment,
+                           MessageOutbox& outbox) {
+  store_.prefetch(put.place);
+  Change change(std::in_place_type<Merge>, runs_.at(ticket).asker, std::move(put));
+  Merge& merge = std::get<Merge>(change);
+  merge.run = ticket;
+  if (Status status = check_arriving(merge); !status.ok()) return refuse(merge, std::move(status), outbox);
+  take_in_run(read, std::move(change), moment, outbox);
+}
+
+void Replica::take_in_run(RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox) {
+  static const std::string kAbsent;
+  const Place& place = place_of_change(change);
+  const bool is_absent = read.was_leaf_empty(place, store_);
+  bool is_pending = store_.pending(place) != 0;
+  if (planted(Plant::kRunPassesPending)) is_pending = false;
+  if (is_pending || latches_.contains(place.identity))
+    return take(std::move(change), moment.now, moment.wall_now, outbox);
+  if (!is_absent) read.add(place);
+  if (is_absent && try_change(change, &kAbsent, moment.now, moment.wall_now, outbox) == Step::kDone) return;
+  latch(std::move(change));
+}
+
+// A key that the job has not read goes on as a single change. The job must not wait for the commit of the
+// changes that the run has staged at once.
+void Replica::read_for_run(RunRead&& gathered, Time deadline, MessageOutbox& outbox) {
+  if (gathered.keys().empty()) return;
+  const auto read = std::make_shared<RunRead>(std::move(gathered));
+  const auto go_on = [this, read](const Status&, Moment moment, MessageOutbox& answers) {
+    for (size_t i = 0; i < read->keys().size(); ++i)
+      run_latch(read->keys()[i], read->record_at(i), moment.now, moment.wall_now, answers);
+  };
+  outbox.send_ahead_of_records(
+      settings_.self, DiskJob{deadline, [read](Engine& engine) { return read->read(engine); }, go_on});
+}
+
+// A run is stamped without a read of other owners. So a copy counts only if such a read would have found
+// nothing here that the stamp has missed.
+Status Replica::check_replaces_all(const Merge& merge, const RecordHead& newest) const {
+  bool is_complete = wholeness_.is_whole(merge.put.place.partition);
+  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
+  if (!is_complete) return not_whole();
+  const RecordHead& arriving = merge.arriving.head;
+  const auto is_known = [&arriving](const Dot& dot) {
+    return arriving.context.covers(dot) ||
+           std::binary_search(arriving.dots.begin(), arriving.dots.end(), dot);
+  };
+  if (planted(Plant::kRunCountsAnyCopy)) return {};
+  if (std::all_of(newest.dots.begin(), newest.dots.end(), is_known)) return {};
+  return unavailable(
+      cat("holds a version of key ", display_key(merge.put.key), " that the import has not replaced"));
+}
+
+// The run's records may not be on the disk yet, even those that were here already.
+void Replica::end_in_run(uint64_t ticket, Status status, MessageOutbox& outbox) {
+  std::optional<OpenRun> run = runs_.end_change(ticket, std::move(status));
+  if (!run) return;
+  if (run->kind == OpenRun::Kind::kStamps) return answer_stamps(*std::move(run), outbox);
+  ReplicaPutAck ack{run->request, settings_.self, std::move(run->status), {}};
+  if (run->kind == OpenRun::Kind::kSlice)
+    return answer(run->asker, store_.last_staged(), std::move(ack), outbox);
+  store_.require_sync();
+  outbox.staged();
+  outbox.send(run->asker, std::move(ack));
+}
+
+// As with a single stamp, the other owners write while this disk does.
+void Replica::answer_stamps(OpenRun run, MessageOutbox& outbox) {
+  if (!run.status.ok()) {
+    bool has_stamped = !run.stamped.empty();
+    if (planted(Plant::kRunRefusedAfterStamp)) has_stamped = false;
+    const Status why =
+        has_stamped
+            ? unknown_outcome(cat("only a part of the bulk import was written: ", run.status.message()))
+            : run.status;
+    return outbox.send(settings_.self, StampPutAck{run.request, settings_.self, why});
+  }
+  outbox.send_ahead_of_records(
+      settings_.self, PutStamped{.request = run.request,
+                                 .record = std::make_shared<const std::string>(std::move(run.stamped))});
+  store_.require_sync();
+  outbox.staged();
+  outbox.send(settings_.self, StampPutAck{run.request, settings_.self, {}});
+}
+
+// ---- single changes
 
 void Replica::on(EraseRecord erase, Moment moment, MessageOutbox& outbox) {
   if (erase.request != 0) {
@@ -221,9 +346,14 @@ void Replica::set_ring(const Ring& ring, MessageOutbox& outbox) {
 }
 
 void Replica::take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  const KeyIdentity key = place_of_change(change).identity;
-  const bool waits = latches_.contains(key);
+  bool waits = latches_.contains(place_of_change(change).identity);
+  if (planted(Plant::kRunReadsUnlatched) && !runs_.empty()) waits = false;
   if (!waits && try_change(change, nullptr, now, wall_now, outbox) == Step::kDone) return;
+  latch(std::move(change));
+}
+
+void Replica::latch(Change&& change) {
+  const KeyIdentity key = place_of_change(change).identity;
   latched_bytes_ += bytes_of(change);
   latches_[key].changes.push_back(std::move(change));
 }
@@ -282,6 +412,8 @@ Result<Replica::Step> Replica::try_to_apply(Merge& merge, const Attempt& attempt
   Result<std::optional<RecordHead>> found = find_head(attempt);
   if (!found.ok() || !found->has_value()) return waits_or_fails(found);
   RecordHead& newest = **found;
+  if (merge.run != 0 && runs_.at(merge.run).kind == OpenRun::Kind::kCopies)
+    runs_.note_failure(merge.run, check_replaces_all(merge, newest));
   // A merge into an absent key drops the arriving versions that the floor covers.
   const std::vector<Dot>& dots = merge.arriving.head.dots;
   const auto is_covered = [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); };
@@ -475,6 +607,11 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   if (!fits.ok()) return refuse(put, std::move(fits), outbox);
 
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);
+  if (put.run != 0) {
+    append_run_record({put.key, *encoded.bytes}, runs_.at(put.run).stamped);
+    store_.stage(put.place, std::move(encoded), newest);
+    return end_in_run(put.run, {}, outbox);
+  }
   // Before the own record: the others write while this disk does. A counter that the disk then loses dies
   // with its boot.
   outbox.send(settings_.self, PutStamped{put.request, encoded.bytes, std::move(after.context),
@@ -595,7 +732,7 @@ void Replica::stage(const Merge& merge, EncodedRecord record, const RecordHead& 
   }
   if (merge.put.sync) store_.require_sync();
   outbox.staged();
-  if (merge.in_slice) return end_in_slice(merge, {}, outbox);
+  if (merge.run != 0) return end_in_run(merge.run, {}, outbox);
   if (merge.put.request != 0) {
     outbox.send(merge.from, ReplicaPutAck{merge.put.request, settings_.self, {}, {}});
   }
@@ -651,7 +788,7 @@ void Replica::erase(const Place& place, const RecordHead& newest, const CausalCo
 // isn't the key's alone.
 void Replica::acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox) {
   const ReplicaPut& put = merge.put;
-  if (merge.in_slice) return end_in_slice(merge, {}, outbox);
+  if (merge.run != 0) return end_in_run(merge.run, {}, outbox);
   if (put.request == 0) return;
   const BatchNumber pending = merge.under_floor ? store_.last_staged() : store_.pending(put.place);
   ReplicaPutAck ack{put.request, settings_.self, {}, {}};
@@ -674,11 +811,12 @@ Status Replica::check_space(const Merge& merge, const RecordHead& newest) const 
 }
 
 void Replica::refuse(const StampPut& put, Status status, MessageOutbox& outbox) {
+  if (put.run != 0) return end_in_run(put.run, named(put.key, std::move(status)), outbox);
   outbox.send(settings_.self, StampPutAck{put.request, settings_.self, named(put.key, std::move(status))});
 }
 
 void Replica::refuse(const Merge& merge, Status status, MessageOutbox& outbox) {
-  if (merge.in_slice) return end_in_slice(merge, named(merge.put.key, std::move(status)), outbox);
+  if (merge.run != 0) return end_in_run(merge.run, named(merge.put.key, std::move(status)), outbox);
   if (merge.put.request == 0) return;
   outbox.send(merge.from,
               ReplicaPutAck{merge.put.request, settings_.self, named(merge.put.key, std::move(status)), {}});

@@ -6,6 +6,9 @@
 // before it is synced), once. What may have to wait for the disk goes out as ReadRecord or ReadSlice and
 // comes back.
 //
+// The changes of a run share one read and one answer, and are otherwise like single ones
+// (docs/internals/runs.md).
+//
 // A version that the floor covers and the store doesn't hold counts as deleted. Before the replica lets that
 // overrule another owner's version, it checks the key's Merkle leaf against the records on disk. A mismatch
 // refuses the request and makes the store reopen as damaged (docs/internals/storage.md).
@@ -29,6 +32,8 @@
 #include "replication/replica/arrival_decision.h"
 #include "replication/replica/bucket_limits.h"
 #include "replication/replica/key_step.h"
+#include "replication/replica/open_runs.h"
+#include "replication/replica/run_read.h"
 #include "replication/replica/stamp_rules.h"
 #include "replication/replica/wholeness.h"
 #include "replication/ring/ring.h"
@@ -47,6 +52,7 @@ class Replica final : public OwnReplica {
     size_t reads_max = 20'000;      // that wait for the disk at once; more: OVERLOADED
     std::string damage;             // why it isn't whole, where files were damaged: named where it refuses
     LeafLimits leaf_limits = {};
+    size_t keys_before_run_max = 16'384;  // A run of imports gets OVERLOADED while so many wait for the disk.
   };
 
   // All are borrowed and outlive the replica; the ring until the next set_ring.
@@ -68,7 +74,9 @@ class Replica final : public OwnReplica {
   const BucketSizes& bucket_sizes() const { return bucket_sizes_; }
 
   void on(StampPut&& put, Moment moment, MessageOutbox& outbox) override;
+  void on(StampRun&& run, Moment moment, MessageOutbox& outbox) override;
   void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, RunPut put, Moment moment, MessageOutbox& outbox);
   void on(SlicePut slice, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox);
@@ -88,6 +96,7 @@ class Replica final : public OwnReplica {
     uint64_t arrivals_under_floor = 0;  // records with a version that isn't held, since the floor covers it
     uint64_t refused_by_ring = 0;       // changes that waited for their key when another ring came
     uint64_t leaf_reads = 0;            // leaves read from disk to check a get, a stamp or a merge
+    uint64_t keys_of_runs = 0;          // that came in a StampRun or a RunPut
   };
   const Statistics& statistics() const { return statistics_; }
   size_t latched_bytes() const { return latched_bytes_; }  // of changes that wait, expired ones too
@@ -102,11 +111,7 @@ class Replica final : public OwnReplica {
     bool as_it_came = true;    // its context is the one in its bytes
     bool onto_bare = false;    // of the key nothing is held here but a context
     bool under_floor = false;  // some of it is known here by the floor alone
-    bool in_slice = false;     // Its request number is that of a SlicePut.
-  };
-  struct SliceUnderWay {
-    size_t merges_left = 0;
-    Status status = {};
+    uint64_t run = 0;          // the ticket of its run, if it is part of one
   };
   using Change = std::variant<StampPut, Merge, EraseRecord, KeyStep>;
   // Changes that wait for the first of them, which waits for the disk or for a commit.
@@ -175,8 +180,19 @@ class Replica final : public OwnReplica {
   static bool needs_values(const StampPut& put, const RecordHead& newest);
   static bool needs_values(const Merge& merge, const RecordHead& newest);
 
-  void take_merge(Change&& change, Moment moment, MessageOutbox& outbox);
+  // Reads the outline of the arriving record. If it returns an error, the merge must be refused with that.
+  Status check_arriving(Merge& merge) const;
   void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox);
+  void latch(Change&& change);
+
+  Status check_takes_run() const;
+  void merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
+  void take_in_run(RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox);
+  void read_for_run(RunRead&& read, Time deadline, MessageOutbox& outbox);
+  Status check_replaces_all(const Merge& merge, const RecordHead& newest) const;
+  void end_in_run(uint64_t ticket, Status status, MessageOutbox& outbox);
+  void answer_stamps(OpenRun run, MessageOutbox& outbox);
+
   enum class Step : uint8_t { kDone, kWaits };
   // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
   Step try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
@@ -228,7 +244,6 @@ class Replica final : public OwnReplica {
   bool tells_nothing(Merge& merge, const RecordHead& newest) const;
   bool is_under_floor(Partition partition, const RecordHead& head) const;
   void acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox);
-  void end_in_slice(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const StampPut& put, Status status, MessageOutbox& outbox);
   void refuse(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox);
@@ -274,7 +289,7 @@ class Replica final : public OwnReplica {
 
   std::unordered_map<KeyIdentity, Latch> latches_;
   size_t latched_bytes_ = 0;
-  std::unordered_map<RequestNumber, SliceUnderWay> slices_;
+  OpenRuns runs_;
   Statistics statistics_;
   std::unordered_map<uint64_t, Read> reads_;  // by ticket
   std::unordered_map<uint64_t, Scan> scans_;  // by ticket

@@ -24,6 +24,7 @@ constexpr int kBackgroundNiceness = 5;
 // Keys are ordered by their hash, so each compaction of level 0 rewrites all of the next level. Twice
 // RocksDB's default number of files halves how often that happens.
 constexpr int kDataFilesOfLevel0 = 8;
+constexpr int kEntryFilesOfLevel0 = 16;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
@@ -181,7 +182,13 @@ RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
   // Its lists still save time, because they compare the first 8 bytes as a number.
   auto digests = family;
   digests.memtable_factory = token_memtable_factory(0);
-  tuning.families = {{rocksdb::kDefaultColumnFamilyName, family},
+  // The entries of indexes are flushed with the records, so their files of level 0 are small. Each compaction
+  // of those rewrites all of the next level, however.
+  auto entries = family;
+  entries.level0_file_num_compaction_trigger = kEntryFilesOfLevel0;
+  entries.level0_slowdown_writes_trigger = 2 * kEntryFilesOfLevel0;
+  entries.level0_stop_writes_trigger = 3 * kEntryFilesOfLevel0;
+  tuning.families = {{rocksdb::kDefaultColumnFamilyName, entries},
                      {"data", data},
                      {"digests", digests},
                      {"hints", family},

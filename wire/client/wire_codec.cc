@@ -69,6 +69,7 @@ struct FieldOfWrite {
   wire::Put* operator()(const EncodedUpdate&) const { return request.mutable_update(); }
   wire::Put* operator()(const EncodedImport&) const { return request.mutable_import_put(); }
   wire::Put* operator()(const EncodedAtomic&) const { return outermost.mutable_atomic(); }
+  wire::Put* operator()(const EncodedRun&) const { return outermost.mutable_run(); }
 };
 
 // A release without conditions would skip a new field of Put, and then write unconditionally.
@@ -541,6 +542,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, std::s
   if (has_write(request)) return write_from(request, value, std::nullopt);
   if (request.has_atomic())
     return body_from(request.atomic(), EncodedAtomic{std::string(value)}, std::nullopt);
+  if (request.has_run()) return body_from(request.run(), EncodedRun{std::string(value)}, std::nullopt);
   if (request.has_atomic_step()) return step_from(request.atomic_step(), value);
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
@@ -632,6 +634,7 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_takes_conditions(welcome.takes_conditions);
   message.set_site(welcome.site);
   message.set_takes_atomic(welcome.takes_atomic);
+  message.set_takes_runs(welcome.takes_runs);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
 
@@ -703,7 +706,8 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
                  {message.boot()},
                  message.takes_conditions(),
                  message.has_site() ? message.site() : kFirstSite,
-                 message.takes_atomic()};
+                 message.takes_atomic(),
+                 message.takes_runs()};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {

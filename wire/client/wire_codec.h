@@ -35,6 +35,7 @@ struct Welcome {
   bool takes_conditions = true;  // Releases before 0.3.0 must not be sent a write with `if_revision`.
   SiteNumber site = kFirstSite;  // The node is in this site. It is kNoSite while its site has no copies.
   bool takes_atomic = true;      // Releases before 0.4.0 must not be sent an atomic write.
+  bool takes_runs = true;        // Releases before 0.7.0 must not be sent a run.
 };
 
 // Keeps one message object of each type for reuse, so one a loop.

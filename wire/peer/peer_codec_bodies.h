@@ -68,6 +68,7 @@ class RoundLeaves;
 class RoundOpen;
 class RoundSlice;
 class RoundWalk;
+class RunPut;
 class StateDeltas;
 class StateDigests;
 class Status;
@@ -191,6 +192,7 @@ RINGKV_PEER_MESSAGE(PinRequest);
 RINGKV_PEER_MESSAGE(PinReply);
 RINGKV_PEER_MESSAGE(IndexRead);
 RINGKV_PEER_MESSAGE(IndexReadReply);
+RINGKV_PEER_MESSAGE(RunPut);
 
 #undef RINGKV_PEER_MESSAGE
 
@@ -203,6 +205,7 @@ Status append_values(const RingChosen& chosen, WireCodec&, std::string& out);
 Status append_values(const Promise& promise, WireCodec&, std::string& out);
 Status append_values(const Accept& accept, WireCodec&, std::string& out);
 Status append_values(const ReplicaPut& put, WireCodec&, std::string& out);
+Status append_values(const RunPut& put, WireCodec&, std::string& out);
 Status append_values(const ReplicaGetReply& reply, WireCodec&, std::string& out);
 Status append_values(const ReplicaScanReply& reply, WireCodec&, std::string& out);
 Status append_values(const ForwardedRequest& forwarded, WireCodec& client_codec, std::string& out);

@@ -108,6 +108,24 @@ ReplicaPut from_body(const peer_wire::ReplicaPut& body, PeerIncoming& in) {
   return put;
 }
 
+void fill(const RunPut& put, peer_wire::RunPut& body) {
+  body.set_bucket(put.bucket);
+  body.set_conflict(static_cast<uint32_t>(put.conflict));
+}
+
+Status append_values(const RunPut& put, WireCodec&, std::string& out) {
+  out.append(*put.records);
+  return {};
+}
+
+RunPut from_body(const peer_wire::RunPut& body, PeerIncoming& in) {
+  RunPut put;
+  put.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket");
+  put.conflict = in.choice(body.conflict(), Conflict::kLastWriterWins, "conflict rule");
+  put.records = std::make_shared<const std::string>(in.take_all_values());
+  return put;
+}
+
 void fill(const ReplicaPutAck& ack, peer_wire::ReplicaPutAck& body) {
   body.set_replica(ack.replica.value);
   fill_status_of(ack.status, body);

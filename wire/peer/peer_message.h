@@ -21,7 +21,7 @@ struct PeerMessageKinds {
                    HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice,
                    RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed,
                    RegisterPrepare, RegisterPromise, RegisterAccept, RegisterVote, RegisterRead,
-                   RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply>;
+                   RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply, RunPut>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

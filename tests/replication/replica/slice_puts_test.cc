@@ -22,6 +22,11 @@ class SlicePuts : public ReplicaFloor {
     MessageOutbox outbox;
     replica_->on(SlicePut{++request_, std::move(entries), kDeadline}, {kNow, kWallNow}, outbox);
     carry(outbox);
+    if (const auto* job = last<DiskJob>()) {
+      MessageOutbox answers;
+      job->then(job->work(*fixture_.engine), {kNow, kWallNow}, answers);
+      carry(answers);
+    }
     read_disk();
   }
   size_t acknowledgements() const {

@@ -409,7 +409,8 @@ class RoundFixture {
     } else if constexpr (std::is_same_v<Body, ClientAnswer>) {
       EXPECT_TRUE(answers.emplace(body.requester.request, body.reply).second) << "answered twice";
     } else if constexpr (std::is_same_v<Body, ReadRecord> || std::is_same_v<Body, ReadRange> ||
-                         std::is_same_v<Body, ReadSlice> || std::is_same_v<Body, ReadTransient>) {
+                         std::is_same_v<Body, ReadSlice> || std::is_same_v<Body, ReadTransient> ||
+                         std::is_same_v<Body, DiskJob>) {
       to.reads.emplace_back(std::move(body));
     } else if (on_client) {
       on_client(to, {from, to.id, body});
@@ -421,6 +422,8 @@ class RoundFixture {
       node.replica->on(read_from(*node.engine, *read), {now, wall_now}, outbox);
     } else if (auto* read = std::get_if<ReadSlice>(&message)) {
       node.replica->on(read_from(*node.engine, *read), outbox);
+    } else if (const auto* job = std::get_if<DiskJob>(&message)) {
+      job->then(job->work(*node.engine), moment(), outbox);
     } else if (auto* read = std::get_if<ReadRange>(&message)) {
       RangeRead result{read->ticket, {}, {}};
       if (slice_bytes_max != 0) read->step.bytes_max = slice_bytes_max;
