@@ -296,6 +296,12 @@ RINGKV_PLANT(kRunRefusedAfterStamp, "run-refused-after-stamp", "a run is refused
 RINGKV_PLANT(kRunOfRegisters, "run-of-registers", "a consistent bucket takes runs", "seeds")
 RINGKV_PLANT(kRunWithoutFeature, "run-without-feature", "a member of an older release is sent runs", "seeds")
 
+// Restores
+RINGKV_PLANT(kRunOverwritesPresent, "run-overwrites-present", "the mode missing sends its runs without an export",
+             "node:RestoreByRuns.LeavesOutThePresentKeysInModeMissing")
+RINGKV_PLANT(kJournalBeforeRuns, "journal-before-runs", "a restore's journal counts keys whose runs have no answer",
+             "node:RestoreByRuns.RecordsOnlyAnsweredKeysInItsJournal")
+
 // Gets on the caller's thread
 RINGKV_PLANT(kReadLocalUncommitted, "read-local-uncommitted", "a get on the caller's thread shows an uncommitted write",
              "node:LocalReads.NeverShowAWriteBeforeItsCommit")

@@ -11,9 +11,12 @@ namespace ringkv {
 
 ClientReply BackupRequests::ask(Store& store, ClientRequest::Body request,
                                 std::chrono::milliseconds timeout) {
-  return await_reply(store, [&](auto done) {
-    store.submit({std::move(request), timeout_from(timeout)}, std::move(done));
-  });
+  return await_reply(store, [&](auto done) { send(store, std::move(request), timeout, std::move(done)); });
+}
+
+void BackupRequests::send(Store& store, ClientRequest::Body request, std::chrono::milliseconds timeout,
+                          std::function<void(ClientReply)> done) {
+  store.submit({std::move(request), timeout_from(timeout)}, std::move(done));
 }
 
 namespace backup {

@@ -1,7 +1,8 @@
-// The requests of a backup that have no public call. Only BackupRequests does I/O.
+// The requests of backups and restores that have no public call. Only BackupRequests does I/O.
 #pragma once
 
 #include <chrono>
+#include <functional>
 
 #include "base/requests/client_message.h"
 #include "base/requests/whole_key_codec.h"
@@ -13,6 +14,9 @@ class BackupRequests {
  public:
   // Waits for the reply.
   static ClientReply ask(Store& store, ClientRequest::Body request, std::chrono::milliseconds timeout);
+  // The store's thread calls `done`.
+  static void send(Store& store, ClientRequest::Body request, std::chrono::milliseconds timeout,
+                   std::function<void(ClientReply)> done);
 };
 
 namespace backup {

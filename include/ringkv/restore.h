@@ -33,6 +33,8 @@ enum class RestoreMode : uint8_t {
 // "empty", "missing", "overwrite" or "exact".
 std::string_view name_of(RestoreMode mode);
 
+inline constexpr uint64_t kRestoreRateDefault = 50'000'000;
+
 struct RestoreOptions {
   // Empty: the newest backup. The call then fails with INVALID_ARGUMENT if the directory leaves it unclear
   // which backup is meant, for example because it has backups of several clusters.
@@ -41,9 +43,11 @@ struct RestoreOptions {
   std::optional<std::string> bucket = {};  // nothing: all buckets of the backup; empty: the default bucket
   std::optional<std::string> into = {};    // the name that `bucket` has in the target
   std::string prefix = {};
-  bool shift_expiry = false;               // Adds the time since the backup's start to every expiry.
-  bool dry_run = false;                    // Counts what would be written and deleted, and changes nothing.
-  uint64_t bytes_per_second = 50'000'000;  // of the keys and values that are written; 0: no limit
+  bool shift_expiry = false;  // Adds the time since the backup's start to every expiry.
+  bool dry_run = false;       // Counts what would be written and deleted, and changes nothing.
+  // Of the keys and values that are written; 0: no limit. The default applies only while the cluster has
+  // other clients, unless `limit_idle_cluster` is set. Any other limit always applies.
+  uint64_t bytes_per_second = kRestoreRateDefault;
   // The call keeps its progress in this directory, so that the same call can continue within 24 hours after
   // an interruption. If it is empty, every call starts from the beginning.
   std::string progress_directory = {};
@@ -53,6 +57,7 @@ struct RestoreOptions {
   BackupProgressCallback on_progress = {};
   // It is called on the caller's thread, as soon as a warning is added to the report.
   std::function<void(const std::string&)> on_warning = {};
+  bool limit_idle_cluster = false;  // See `bytes_per_second`.
 };
 
 // A restore sends no further keys once this many have failed.
@@ -79,11 +84,10 @@ struct [[nodiscard]] RestoreReport {
   std::vector<std::string> warnings = {};
 };
 
-// Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It refuses a
-// login without the role admin as a precaution, although the nodes take imports with the role write. A
-// restore is not atomic: clients can see one that is half done. Contexts that clients got before a restore
-// must not be used after it. The first key that is written prevents a downgrade of the cluster to release
-// 0.1.0.
+// Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the
+// role admin. A restore is not atomic: clients can see one that is half done. Contexts that clients got
+// before a restore must not be used after it. The first key that is written prevents a downgrade of the
+// cluster to release 0.1.0.
 RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options = {});
 
 // The document of `kvctl restore --json`.

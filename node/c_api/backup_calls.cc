@@ -141,7 +141,10 @@ ringkv_code_t ringkv_restore_options_set_dry_run(ringkv_restore_options_t* optio
 }
 
 ringkv_code_t ringkv_restore_options_set_bytes_per_second(ringkv_restore_options_t* options, uint64_t bytes) {
-  return set(options, __func__, [&](auto& to) { to.bytes_per_second = bytes; });
+  return set(options, __func__, [&](auto& to) {
+    to.bytes_per_second = bytes;
+    to.limit_idle_cluster = true;
+  });
 }
 
 ringkv_code_t ringkv_create_backup(ringkv_store_t* store, const ringkv_backup_options_t* options,

@@ -7,7 +7,7 @@ import time
 import unittest
 
 from restoring import RestoreCase, content_digest, lines_of, now_ms, numbered, redis
-from processes import FAILED, FORBIDDEN, LONG, WRONG_USE, Cluster, Node, keys_seen, wait_until
+from processes import FAILED, FORBIDDEN, LONG, WRONG_USE, Cluster, Node, keys_seen, wait_joined, wait_until
 
 NOT_MET = 1
 
@@ -38,12 +38,14 @@ class Contents(TwoNodes):
         self.assertEqual(redis(self.target, ("INCR", "visits"), ("SADD", "tags", "red", "blue"), ("HLEN", "profile")),
                          [43, 1, 2])
 
-    def test_a_restore_writes_to_all_quarters_of_the_ring_at_once(self):
+    def test_a_restore_writes_to_all_quarters_of_the_ring_at_once_unless_all_members_own_all_keys(self):
         self.fill(self.source, numbered(2000, value="x" * 500))
         self.back_up(self.source)
-        restore = self.start_slow_restore(self.target)
-        restore.kill()
-        self.assertEqual({token_of(key) >> 62 for key in self.values(self.target)}, {0, 1, 2, 3})
+        two_nodes = self.enterContext(Cluster(2, flags=("--replicas", "1"), spare=0))
+        wait_joined(two_nodes["n1"])
+        for target, quarters in ((self.target, {0}), (two_nodes["n1"], {0, 1, 2, 3})):
+            self.start_slow_restore(target).kill()
+            self.assertEqual({token_of(key) >> 62 for key in self.values(target)}, quarters)
 
     def test_the_newest_backup_is_restored_unless_an_id_is_given(self):
         self.fill(self.source, {"kept": "1", "changed": "old", "deleted": "3"})

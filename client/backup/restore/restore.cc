@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/plants.h"
 #include "base/ring/ring_description.h"
 #include "base/text.h"
 #include "client/api/admin/counted.h"
@@ -65,17 +66,20 @@ std::set<std::string> consistent_targets(const Manifest& manifest, const Selecti
 class RestoreRun {
  public:
   RestoreRun(Store& store, const RestoreOptions& options, const Directory& directory, const Chain& chain,
-             Selection selection, Survey survey, RestoreReport& report)
+             Selection selection, Survey survey, RingInfo ring, RestoreReport& report)
       : store_(store),
         options_(options),
         directory_(directory),
         chain_(chain),
         survey_(std::move(survey)),
+        ring_(std::move(ring)),
+        streams_(streams_for(chain, ring_)),
         existing_(target_generations(selection, survey_)),
         report_(report),
         selection_(std::move(selection)),
-        journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock),
-        writer_(store, options, consistent_targets(chain.newest(), selection_), journal_, report) {
+        journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock, streams_),
+        writer_(store, options, {consistent_targets(chain.newest(), selection_), layout()}, journal_,
+                report) {
     selection_.expiry_shift_ms = journal_.expiry_shift_ms();
   }
 
@@ -92,16 +96,18 @@ class RestoreRun {
   }
 
  private:
-  using Action = RestoreWriter::Action;
+  using Action = RestoreAction;
   // The entry is null if the backup lacks the key.
   using TargetVisit =
       std::function<Status(const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry)>;
 
+  RunGatherer::Layout layout() const {
+    return {ring_.partitions, changes_tokens(chain_, selection_) ? std::nullopt : std::optional(streams_)};
+  }
+
   Status prepare_target() {
     Admin admin(store_, options_.timeout);
-    const Result<RingInfo> ring = admin.ring();
-    if (!ring.ok()) return ring.status();
-    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, *ring);
+    const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, ring_);
     if (!plan.ok()) return plan.status();
     if (options_.mode == RestoreMode::kEmpty) {
       Status status = journal_.resumes() ? check_has_only_restored_keys() : check_is_empty();
@@ -171,7 +177,7 @@ class RestoreRun {
   Status write_keys() {
     BackupProgress progress{.phase = "restoring"};
     auto journal_due = std::chrono::steady_clock::now() + kJournalInterval;
-    return walk_selection_spread(chain_, selection_, [&](SelectedKey key) {
+    return walk_selection_spread(chain_, selection_, streams_, [&](SelectedKey key) {
       const Action action = action_for(key, progress.keys);
       progress = {progress.phase, progress.keys + 1, progress.bytes + payload_bytes(key.whole),
                   key.share_done};
@@ -183,7 +189,9 @@ class RestoreRun {
         ++report_.expired;
       }
       if (std::chrono::steady_clock::now() >= journal_due) {
-        writer_.drain();
+        bool awaits_answers = true;
+        if (planted(Plant::kJournalBeforeRuns)) awaits_answers = false;
+        if (awaits_answers) writer_.drain();
         journal_.advance(report_.failures.empty() ? progress.keys : 0);
         journal_due = std::chrono::steady_clock::now() + kJournalInterval;
       }
@@ -199,8 +207,10 @@ class RestoreRun {
                             (options_.mode == RestoreMode::kEmpty && journal_.resumes());
     if (journal_.is_partial(key.bucket, key.whole.key))
       return keeps_keys ? Action::kWriteIfPartial : Action::kWrite;
-    if (keeps_keys) return Action::kWriteIfAbsent;
-    return keys_before < journal_.keys_done() ? Action::kWriteIfDifferent : Action::kWrite;
+    const bool was_done = keys_before < journal_.keys_done();
+    if (keeps_keys)
+      return journal_.resumes() && !was_done ? Action::kWriteUnlessConfirmed : Action::kWriteIfAbsent;
+    return was_done ? Action::kWriteIfDifferent : Action::kWrite;
   }
 
   Status delete_other_keys() {
@@ -276,6 +286,8 @@ class RestoreRun {
   const Directory& directory_;
   const Chain& chain_;
   const Survey survey_;
+  const RingInfo ring_;
+  const uint32_t streams_;
   const BucketGenerations existing_;  // the selected buckets that the target had at the start
   RestoreReport& report_;
 
@@ -315,7 +327,10 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
   aim_at(*survey, chain->newest(), *selection);
-  return RestoreRun(store, options, *directory, *chain, *std::move(selection), *std::move(survey), report)
+  Result<RingInfo> ring = Admin(store, options.timeout).ring();
+  if (!ring.ok()) return ring.status();
+  return RestoreRun(store, options, *directory, *chain, *std::move(selection), *std::move(survey),
+                    *std::move(ring), report)
       .run();
 }
 

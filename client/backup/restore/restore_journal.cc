@@ -33,11 +33,12 @@ uint64_t journal_tag_of(const std::string& bucket, const std::string& key) {
 }  // namespace
 
 RestoreJournal::RestoreJournal(const RestoreOptions& options, const Manifest& manifest, uint64_t cluster_id,
-                               const BucketGenerations& buckets, const SurveyedClock& clock)
+                               const BucketGenerations& buckets, const SurveyedClock& clock, uint32_t streams)
     : mode_(name_of(options.mode)),
       path_(journal_path(options, manifest, cluster_id)),
       may_change_(!path_.empty() && !options.dry_run),
-      clock_(clock) {
+      clock_(clock),
+      streams_(streams) {
   if (options.shift_expiry)
     expiry_shift_ms_ = std::max(clock_.now_ms(), manifest.started_at_ms) - manifest.started_at_ms;
   if (!path_.empty()) load(buckets);
@@ -58,7 +59,8 @@ void RestoreJournal::load(const BucketGenerations& buckets) {
         !std::includes(buckets.begin(), buckets.end(), saved_buckets.begin(), saved_buckets.end()))
       return;
     resumes_ = true;
-    keys_done_ = keys_done;
+    // With another number of streams, the keys come in another order.
+    keys_done_ = saved.value("streams", uint32_t{0}) == streams_ ? keys_done : 0;
     expiry_shift_ms_ = shift_ms;
   } catch (const nlohmann::json::exception&) {
     resumes_ = false;
@@ -69,7 +71,8 @@ void RestoreJournal::save() {
   if (!may_change_) return;
   const nlohmann::json saved = {{"mode", mode_},           {"saved_at_ms", clock_.now_ms()},
                                 {"buckets", buckets_},     {"expiry_shift_ms", expiry_shift_ms_},
-                                {"keys_done", keys_done_}, {"partial", partial_}};
+                                {"keys_done", keys_done_}, {"partial", partial_},
+                                {"streams", streams_}};
   const std::filesystem::path folder = std::filesystem::path(path_).parent_path();
   std::error_code error;
   if (std::filesystem::create_directories(folder, error))
@@ -90,6 +93,10 @@ void RestoreJournal::advance(uint64_t keys_done) {
 
 bool RestoreJournal::is_partial(const std::string& bucket, const std::string& key) const {
   return !partial_.empty() && partial_.contains(journal_tag_of(bucket, key));
+}
+
+void RestoreJournal::note_partial(const std::string& bucket, const std::string& key) {
+  partial_.insert(journal_tag_of(bucket, key));
 }
 
 void RestoreJournal::mark_partial(const std::string& bucket, const std::string& key) {

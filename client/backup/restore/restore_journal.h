@@ -23,33 +23,36 @@ class RestoreJournal {
   // Reads the journal of an earlier run. There is one for each cluster, backup and choice of keys. A journal
   // that is damaged, outdated, or of another mode or other buckets is not resumed.
   RestoreJournal(const RestoreOptions& options, const Manifest& manifest, uint64_t cluster_id,
-                 const BucketGenerations& buckets, const SurveyedClock& clock);
+                 const BucketGenerations& buckets, const SurveyedClock& clock, uint32_t streams);
 
   bool resumes() const { return resumes_; }
   const std::string& path() const { return path_; }
   uint64_t expiry_shift_ms() const { return expiry_shift_ms_; }
-  // How many of the selected keys are done, in the order of walk_selection_spread().
+  // How many of the selected keys are done, in the order of walk_selection_spread() with so many streams.
   uint64_t keys_done() const { return keys_done_; }
   // Whether the key may lack some of its siblings or copies. The next run must not skip such a key.
   bool is_partial(const std::string& bucket, const std::string& key) const;
+
+  void note_partial(const std::string& bucket, const std::string& key);
 
   // These save the journal. A restore goes on if that fails, and failure() says why.
   void begin(BucketGenerations buckets);
   void advance(uint64_t keys_done);
   void mark_partial(const std::string& bucket, const std::string& key);
   void mark_complete(const std::string& bucket, const std::string& key);
+  void save();
   void remove();
 
   const Status& failure() const { return failure_; }
 
  private:
   void load(const BucketGenerations& buckets);
-  void save();
 
   const std::string mode_;
   const std::string path_;  // empty: nothing is kept
   const bool may_change_;
   const SurveyedClock clock_;
+  const uint32_t streams_;
 
   bool resumes_ = false;
   uint64_t expiry_shift_ms_ = 0;

@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
+#include "base/requests/run_limits.h"
+#include "base/requests/whole_key_codec.h"
+#include "client/backup/backup_requests.h"
 #include "client/backup/bucket_walk.h"
 
 namespace ringkv::backup {
@@ -11,6 +15,12 @@ namespace {
 
 // After a pause, the writer may catch up with this much of its rate.
 constexpr std::chrono::milliseconds kRestoreBurst{50};
+constexpr size_t kKeyInRunBytesMax = size_t{16} << 10;
+// For fewer keys, reading each is cheaper than exporting their range.
+constexpr size_t kKeysForExportMin = 8;
+// With this weight, the window holds 256 requests.
+constexpr uint64_t kRequestWeightMin = kRunKeysWhenIdleMax / 256;
+constexpr uint64_t kBytesOfKeyWeight = 1024;
 
 // Whether an interrupted import of `whole` can have left `found`.
 bool is_part_of(const WholeKey& found, const WholeKey& whole) {
@@ -22,41 +32,115 @@ bool is_part_of(const WholeKey& found, const WholeKey& whole) {
 
 }  // namespace
 
-RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options,
-                             std::set<std::string> consistent_buckets, RestoreJournal& journal,
-                             RestoreReport& report)
+RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options, Target target,
+                             RestoreJournal& journal, RestoreReport& report)
     : store_(store),
       options_(options),
-      consistent_buckets_(std::move(consistent_buckets)),
+      consistent_buckets_(std::move(target.consistent_buckets)),
       journal_(journal),
       report_(report),
-      window_(BulkLimits(), RetryRule::for_timeout(options.timeout),
-              std::bind_front(&RestoreWriter::send, this), std::bind_front(&RestoreWriter::on_answer, this)) {
+      cluster_(store, options.timeout),
+      window_(
+          {.keys_max = kRunKeysWhenIdleMax}, RetryRule::for_timeout(options.timeout),
+          [this](Job& job, Window::Reply reply) {
+            std::visit([&](auto& kind) { send(kind, std::move(reply)); }, job);
+          },
+          [this](Job& job, const Result<Found>& answer, bool may_repeat) {
+            return std::visit([&](auto& kind) { return on_answer(kind, answer, may_repeat); }, job);
+          }),
+      gatherer_(target.layout, std::bind_front(&RestoreWriter::add_run, this)) {}
+
+void RestoreWriter::add(RestoreAction action, SelectedKey key) {
+  if (Clock::now() < paid_until_) window_.wait_until(paid_until_);
+  const uint64_t bytes = payload_bytes(key.whole);
+  KeyJob job{action, std::move(key), bytes};
+  std::string encoded = may_join_run(job) ? encode_run_key(job.key.whole) : "";
+  if (encoded.empty() || encoded.size() > kKeyInRunBytesMax) {
+    singles_.push_back(std::move(job));
+  } else {
+    if (action == RestoreAction::kWrite) pay_for(job);
+    gatherer_.add({std::move(job), std::move(encoded)});
+  }
+  // Waiting here, and not before the next key is sent, keeps the caller from reading a second large key.
+  send_singles();
 }
 
-void RestoreWriter::add(Action action, SelectedKey key) {
-  const uint64_t bytes = payload_bytes(key.whole);
-  if (Clock::now() < paid_until_) window_.wait_until(paid_until_);
-  window_.add({action, std::move(key), bytes}, {.bytes = bytes});
-  // Waiting here, and not before the next key is sent, keeps the caller from reading a second large key.
-  window_.wait_for_room();
+void RestoreWriter::drain() {
+  gatherer_.flush();
+  do {
+    send_singles();
+    window_.drain();
+  } while (!singles_.empty());
 }
 
 bool RestoreWriter::has_given_up() const {
   return is_forbidden_ || report_.failures.size() >= kRestoreFailuresMax;
 }
 
-void RestoreWriter::send(const Job& job, Window::Reply reply) {
-  if (job.action == Action::kWriteIfAbsent) {
+// The journal must learn when a partial key is complete, and only single keys tell it.
+bool RestoreWriter::may_join_run(const KeyJob& job) const {
+  return takes_runs_ && !options_.dry_run && job.action != RestoreAction::kDelete &&
+         job.bytes <= kKeyInRunBytesMax && !is_consistent(job) &&
+         !journal_.is_partial(job.key.bucket, job.key.whole.key);
+}
+
+void RestoreWriter::pay_for(KeyJob& job) {
+  if (std::exchange(job.is_paid, true) || options_.bytes_per_second == 0) return;
+  const bool protects_only_clients =
+      options_.bytes_per_second == kRestoreRateDefault && !options_.limit_idle_cluster;
+  if (protects_only_clients && cluster_.is_idle()) return;
+  const std::chrono::duration<double> cost(static_cast<double>(job.bytes) /
+                                           static_cast<double>(options_.bytes_per_second));
+  paid_until_ =
+      std::max(paid_until_, Clock::now() - kRestoreBurst) + std::chrono::duration_cast<Clock::duration>(cost);
+}
+
+// The window counts as in an idle cluster, so a run weighs more beside clients.
+void RestoreWriter::add_run(RunJob run) {
+  if (run.needs_export() && run.size() < kKeysForExportMin) return queue_singles(run.take_singles());
+  const uint64_t keys = std::max(run.size(), run.bytes() / kBytesOfKeyWeight);
+  const uint64_t factor = cluster_.is_idle() ? 1 : kRunKeysWhenIdleMax / kRunKeysBesideClientsMax;
+  const BulkWeight weight{.keys = std::max(keys * factor, kRequestWeightMin), .bytes = run.bytes()};
+  window_.add(std::move(run), weight);
+}
+
+void RestoreWriter::queue_singles(std::vector<KeyJob> jobs) {
+  std::move(jobs.begin(), jobs.end(), std::back_inserter(singles_));
+}
+
+// Returns once no single key waits, and the window has room.
+void RestoreWriter::send_singles() {
+  window_.wait_for_room();
+  while (!singles_.empty()) {
+    if (has_given_up()) return abandon_singles();
+    const BulkWeight weight{.keys = kRequestWeightMin, .bytes = singles_.front().bytes};
+    window_.add(std::move(singles_.front()), weight);
+    singles_.pop_front();
+    window_.wait_for_room();
+  }
+}
+
+// A failed run may have left them on too few owners, so the next restore must not skip them.
+void RestoreWriter::abandon_singles() {
+  for (const KeyJob& job : std::exchange(singles_, {})) {
+    if (job.may_be_applied) journal_.note_partial(job.key.bucket, job.key.whole.key);
+  }
+  journal_.save();
+}
+
+void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
+  if (job.action == RestoreAction::kWriteIfAbsent || job.action == RestoreAction::kWriteUnlessConfirmed) {
     store_.get(job.key.whole.key, {.bucket = job.key.bucket, .timeout = options_.timeout},
                [reply = std::move(reply)](const Result<GetResult>& got) {
                  reply(got.ok() ? Result(Found{.exists = got->found()}) : got.status());
                });
-  } else if (job.action == Action::kWriteIfDifferent || job.action == Action::kWriteIfPartial) {
-    send_export(job, std::move(reply));
+  } else if (job.action == RestoreAction::kWriteIfDifferent || job.action == RestoreAction::kWriteIfPartial) {
+    // A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged
+    // write.
+    send_export(export_of_key({job.key.token, job.key.bucket, job.key.whole.key}), std::move(reply));
   } else if (options_.dry_run) {
     reply(Found());
-  } else if (job.action == Action::kDelete) {
+  } else if (job.action == RestoreAction::kDelete) {
     store_.remove(job.key.whole.key,
                   {.bucket = job.key.bucket,
                    .durability = Durability::kSynced,
@@ -68,22 +152,24 @@ void RestoreWriter::send(const Job& job, Window::Reply reply) {
   }
 }
 
-// A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged write.
-void RestoreWriter::send_export(const Job& job, Window::Reply reply) {
-  ExportOptions request = export_of_key({job.key.token, job.key.bucket, job.key.whole.key});
+void RestoreWriter::send(RunJob& run, Window::Reply reply) {
+  if (run.needs_export()) return send_export(run.next_export(), std::move(reply));
+  for (RunJob::Key& key : run.keys()) pay_for(key.job);
+  BackupRequests::send(store_, run.request(), options_.timeout,
+                       [reply = std::move(reply)](const ClientReply& answer) {
+                         reply(answer.status.ok() ? Result(Found()) : answer.status);
+                       });
+}
+
+void RestoreWriter::send_export(ExportOptions request, Window::Reply reply) {
   request.timeout = options_.timeout;
   WholeKeys(store_).export_page(request, [reply = std::move(reply)](Result<ExportPage> page) {
     reply(page.ok() ? Result(Found{.page = *std::move(page)}) : page.status());
   });
 }
 
-void RestoreWriter::send_import(const Job& job, Window::Reply reply) {
-  if (options_.bytes_per_second != 0) {
-    const std::chrono::duration<double> cost(static_cast<double>(job.bytes) /
-                                             static_cast<double>(options_.bytes_per_second));
-    paid_until_ = std::max(paid_until_, Clock::now() - kRestoreBurst) +
-                  std::chrono::duration_cast<Clock::duration>(cost);
-  }
+void RestoreWriter::send_import(KeyJob& job, Window::Reply reply) {
+  pay_for(job);
   // Such a key takes several requests, and a crash can come between them.
   if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1)
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
@@ -101,7 +187,7 @@ Store::Callback<PutReceipt> RestoreWriter::after_write(Window::Reply reply) {
 }
 
 // Repeating an import or a delete gives the same state, so a success settles an earlier unknown outcome.
-BulkStep RestoreWriter::on_answer(Job& job, const Result<Found>& answer, bool may_repeat) {
+BulkStep RestoreWriter::on_answer(KeyJob& job, const Result<Found>& answer, bool may_repeat) {
   const StatusCode code = answer.status().code();
   job.may_be_applied |= code == StatusCode::kUnknownOutcome;
   if (may_repeat) return BulkStep::kRepeat;
@@ -109,24 +195,44 @@ BulkStep RestoreWriter::on_answer(Job& job, const Result<Found>& answer, bool ma
   if (code == StatusCode::kConditionFailed) return skip();
   if (!answer.ok() && code != StatusCode::kNotFound) return fail(job, answer.status());
   if (answer.ok() && answer->page) return on_exported(job, *answer->page);
-  if (job.action == Action::kWrite) {
+  if (job.action == RestoreAction::kWrite) {
     ++report_.written;
     journal_.mark_complete(job.key.bucket, job.key.whole.key);
     return BulkStep::kDone;
   }
-  if (job.action == Action::kDelete) {
+  if (job.action == RestoreAction::kDelete) {
     ++report_.deleted;
     return BulkStep::kDone;
   }
   return answer.ok() && answer->exists ? skip() : write_next(job);
 }
 
-BulkStep RestoreWriter::on_exported(Job& job, const ExportPage& page) {
+// A single key reads its owners first, names its own error, and has all the retries.
+BulkStep RestoreWriter::on_answer(RunJob& run, const Result<Found>& answer, bool may_repeat) {
+  if (answer.ok() && answer->page) {
+    RunJob::Removed removed = run.on_page(*answer->page);
+    report_.skipped += removed.skipped;
+    queue_singles(std::move(removed.singles));
+    return run.size() == 0 ? BulkStep::kDone : BulkStep::kContinue;
+  }
+  if (answer.ok()) {
+    report_.written += run.size();
+    return BulkStep::kDone;
+  }
+  const StatusCode code = answer.status().code();
+  const bool deserves_another_try = code == StatusCode::kOverloaded || run.on_failure(answer.status());
+  if (may_repeat && deserves_another_try && !has_given_up()) return BulkStep::kRepeat;
+  if (code == StatusCode::kForbidden) takes_runs_ = false;
+  queue_singles(run.take_singles());
+  return BulkStep::kDone;
+}
+
+BulkStep RestoreWriter::on_exported(KeyJob& job, const ExportPage& page) {
   const WholeKey& whole = job.key.whole;
   const auto found = std::find_if(page.keys.begin(), page.keys.end(),
                                   [&whole](const ExportedKey& one) { return one.whole.key == whole.key; });
   if (found == page.keys.end()) return write_next(job);
-  if (job.action == Action::kWriteIfDifferent) {
+  if (job.action == RestoreAction::kWriteIfDifferent) {
     if (found->whole != whole || !page.degraded.empty()) return write_next(job);
   } else if (is_part_of(found->whole, whole)) {
     return write_next(job);
@@ -137,8 +243,8 @@ BulkStep RestoreWriter::on_exported(Job& job, const ExportPage& page) {
   return skip();
 }
 
-BulkStep RestoreWriter::write_next(Job& job) {
-  job.action = Action::kWrite;
+BulkStep RestoreWriter::write_next(KeyJob& job) {
+  job.action = RestoreAction::kWrite;
   return BulkStep::kContinue;
 }
 
@@ -147,11 +253,11 @@ BulkStep RestoreWriter::skip() {
   return BulkStep::kDone;
 }
 
-BulkStep RestoreWriter::fail(const Job& job, const Status& why) {
+BulkStep RestoreWriter::fail(const KeyJob& job, const Status& why) {
   is_forbidden_ |= why.code() == StatusCode::kForbidden;
   // The key may be on too few owners. A get could find it there, so the next run must not skip it. In a
   // consistent bucket, a get shows only what a majority holds.
-  if (job.may_be_applied && job.action == Action::kWrite && !is_consistent(job))
+  if (job.may_be_applied && job.action == RestoreAction::kWrite && !is_consistent(job))
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
   report_.failures.push_back(
       {job.key.bucket, job.key.whole.key, job.may_be_applied ? unknown_outcome(why.message()) : why});

@@ -1,16 +1,23 @@
-// Sends the writes and deletes of a restore, many at a time, and counts their outcomes in the report.
+// Sends the writes and deletes of a restore, many at a time, and counts their outcomes in the report. Most
+// keys go in runs (docs/internals/runs.md). The others go singly, as do the keys of a run that has failed
+// twice.
 //
 // All calls are made on one thread.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <set>
 #include <string>
+#include <variant>
+#include <vector>
 
+#include "client/backup/restore/idle_watch.h"
+#include "client/backup/restore/key_job.h"
 #include "client/backup/restore/restore_journal.h"
-#include "client/backup/restore/selection.h"
+#include "client/backup/restore/run_gatherer.h"
 #include "ringkv/restore.h"
 #include "util/bulk_window.h"
 
@@ -18,35 +25,26 @@ namespace ringkv::backup {
 
 class RestoreWriter {
  public:
-  enum class Action : uint8_t {
-    kWrite,
-    kWriteIfAbsent,
-    kWriteIfDifferent,
-    kWriteIfPartial,  // Writes unless the cluster has a value in the key that the backup lacks.
-    kDelete,
+  struct Target {
+    std::set<std::string> consistent_buckets;  // by their names in the cluster
+    RunGatherer::Layout layout;
   };
 
-  // The references must outlive the writer. `consistent_buckets` has names of the target.
-  RestoreWriter(Store& store, const RestoreOptions& options, std::set<std::string> consistent_buckets,
-                RestoreJournal& journal, RestoreReport& report);
+  // The references must outlive the writer.
+  RestoreWriter(Store& store, const RestoreOptions& options, Target target, RestoreJournal& journal,
+                RestoreReport& report);
 
   // Waits until the limits on requests, memory and rate allow another key.
-  void add(Action action, SelectedKey key);
+  void add(RestoreAction action, SelectedKey key);
   // Waits until every key has succeeded or failed.
-  void drain() { window_.drain(); }
+  void drain();
 
   // True once further keys would most likely fail too.
   bool has_given_up() const;
 
  private:
   using Clock = std::chrono::steady_clock;
-
-  struct Job {
-    Action action = Action::kWrite;
-    SelectedKey key;
-    uint64_t bytes = 0;
-    bool may_be_applied = false;  // by any try
-  };
+  using Job = std::variant<KeyJob, RunJob>;
 
   // What a request has read. It is empty for a write.
   struct Found {
@@ -56,16 +54,26 @@ class RestoreWriter {
 
   using Window = BulkWindow<Job, Found>;
 
-  bool is_consistent(const Job& job) const { return consistent_buckets_.contains(job.key.bucket); }
-  void send(const Job& job, Window::Reply reply);
-  void send_export(const Job& job, Window::Reply reply);
-  void send_import(const Job& job, Window::Reply reply);
+  bool is_consistent(const KeyJob& job) const { return consistent_buckets_.contains(job.key.bucket); }
+  bool may_join_run(const KeyJob& job) const;
+  void pay_for(KeyJob& job);
+  void add_run(RunJob run);
+  void queue_singles(std::vector<KeyJob> jobs);
+  void send_singles();
+  void abandon_singles();
+
+  void send(KeyJob& job, Window::Reply reply);
+  void send(RunJob& run, Window::Reply reply);
+  void send_export(ExportOptions request, Window::Reply reply);
+  void send_import(KeyJob& job, Window::Reply reply);
   static Store::Callback<PutReceipt> after_write(Window::Reply reply);
-  BulkStep on_answer(Job& job, const Result<Found>& answer, bool may_repeat);
-  BulkStep on_exported(Job& job, const ExportPage& page);
-  static BulkStep write_next(Job& job);
+
+  BulkStep on_answer(KeyJob& job, const Result<Found>& answer, bool may_repeat);
+  BulkStep on_answer(RunJob& run, const Result<Found>& answer, bool may_repeat);
+  BulkStep on_exported(KeyJob& job, const ExportPage& page);
+  static BulkStep write_next(KeyJob& job);
   BulkStep skip();
-  BulkStep fail(const Job& job, const Status& why);
+  BulkStep fail(const KeyJob& job, const Status& why);
 
   Store& store_;
   const RestoreOptions& options_;
@@ -73,8 +81,13 @@ class RestoreWriter {
   RestoreJournal& journal_;
   RestoreReport& report_;
 
+  IdleWatch cluster_;
   Window window_;
+  RunGatherer gatherer_;
+  // These wait for room in the window. A failed run must not put all its keys in flight at once.
+  std::deque<KeyJob> singles_;
   Clock::time_point paid_until_;  // when the rate allows the next key
+  bool takes_runs_ = true;        // until the cluster has said otherwise
   bool is_forbidden_ = false;
 };
 

@@ -80,14 +80,6 @@ class SelectionReader {
   uint64_t reached_ = 0;
 };
 
-// Each part has a file of each backup open, so a long chain is read in fewer parts.
-uint32_t parts_at_once(const Chain& chain) {
-  constexpr size_t kOpenFilesMax = 32;
-  uint32_t parts = 4;
-  while (parts > 1 && parts * chain.manifests.size() > kOpenFilesMax) parts /= 2;
-  return parts;
-}
-
 }  // namespace
 
 Result<Selection> select_buckets(const Manifest& manifest, const std::optional<std::string>& bucket) {
@@ -133,9 +125,16 @@ Status walk_selection(const Chain& chain, const Selection& selection, const Toke
   }
 }
 
-Status walk_selection_spread(const Chain& chain, const Selection& selection,
+// Each stream has a file of each backup open, so a long chain is read in fewer streams.
+uint32_t streams_for(const Chain& chain, const RingInfo& ring) {
+  constexpr size_t kOpenFilesMax = 32;
+  uint32_t streams = ring.members.size() <= ring.replicas ? 1 : 4;
+  while (streams > 1 && streams * chain.manifests.size() > kOpenFilesMax) streams /= 2;
+  return streams;
+}
+
+Status walk_selection_spread(const Chain& chain, const Selection& selection, uint32_t parts,
                              const std::function<Status(SelectedKey)>& visit) {
-  const uint32_t parts = parts_at_once(chain);
   const uint32_t slices = kSlices / parts;
   std::deque<SelectionReader> readers;
   for (uint32_t part = 0; part < parts; ++part)

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "client/backup/chain.h"
+#include "ringkv/admin_reports.h"
 #include "ringkv/whole_keys.h"
 
 namespace ringkv::backup {
@@ -52,9 +53,11 @@ struct SelectedKey {
 // The first error of `visit` ends the walk.
 Status walk_selection(const Chain& chain, const Selection& selection, const TokenSpan& span,
                       const std::function<Status(SelectedKey)>& visit);
-// Visits all selected keys, from several parts of the ring in turn. In token order, the keys that are under
-// way together would all have the same owners. This order too is the same in every walk.
-Status walk_selection_spread(const Chain& chain, const Selection& selection,
+// Returns in how many parts a restore reads the backup. In token order, the keys that are under way together
+// have the same owners, and other members are idle. But the files that the owners write then hardly overlap.
+uint32_t streams_for(const Chain& chain, const RingInfo& ring);
+// Visits all selected keys, from so many parts of the ring in turn. This order too is the same in every walk.
+Status walk_selection_spread(const Chain& chain, const Selection& selection, uint32_t parts,
                              const std::function<Status(SelectedKey)>& visit);
 
 void drop_expired_siblings(WholeKey& whole, const SurveyedClock& clock);

@@ -1,6 +1,7 @@
 #include <memory>
 #include <string>
 
+#include "ringkv/admin_input.h"
 #include "ringkv/restore.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/flags/verb_flags.h"
@@ -46,7 +47,12 @@ void add_restore_flags(CLI::App& restore, RestoreOptions& options) {
                    "Add the time since the backup's start to every expiry. Without it, values that have "
                    "expired are left out");
   add_backup_rate(restore, options.bytes_per_second,
-                  "Write at most this many bytes a second (default: 50MB)");
+                  "Write at most this many bytes a second (default: 50MB while the cluster has other "
+                  "clients, and no limit otherwise)")
+      ->each([&options](const std::string& typed) {
+        const Result<uint64_t> rate = parse_rate(typed);
+        options.limit_idle_cluster = rate.ok() && *rate != 0;  // "auto" gives 0
+      });
   restore.add_flag("--dry-run", options.dry_run,
                    "Count what would be written and deleted, and change nothing");
 }
