@@ -84,6 +84,7 @@ nav:
       - docs/internals/indexes.md
       - docs/internals/watches.md
       - docs/internals/anti-entropy.md
+      - docs/internals/runs.md
       - docs/internals/ring-changes.md
       - docs/internals/sick-nodes.md
       - docs/internals/overload.md

@@ -61,7 +61,7 @@ class Faults(RunCase):
         self.back_up_plain_keys()
 
     def test_values_that_the_stamping_owner_has_missed_are_replaced_too(self):
-        cluster = self.cluster(flags=("--hint-budget", "0", "--round-interval", "1h"))
+        cluster = self.cluster(flags=("--hint-budget", "0", "--anti-entropy-interval", "1h"))
         node = cluster["n1"]
         self.ctl(node, "put", "first", "write")
         cut_off(cluster, "n3")

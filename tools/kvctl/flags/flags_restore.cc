@@ -76,7 +76,7 @@ void CommandLine::add_restore() {
       "all buckets, or of the one of --bucket. After an interruption, the same command goes on within 24 "
       "hours. Keys that fail are named, and the exit code is then 3, or 4 if they may have been written.\n"
       "It needs an ID if DIR has backups of several clusters, or if the newest backup has only one bucket "
-      "and older ones have others. As a precaution, it refuses a login without the role admin.\n"
+      "and older ones have others. It needs the role admin.\n"
       "Clients can see a restore that is half done, and must not use contexts that they got before it. After "
       "the first restore, the cluster can't be downgraded to release 0.1.0.",
       "kvctl restore /var/backups/ringkv\n"
