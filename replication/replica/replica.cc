@@ -158,7 +158,7 @@ void Replica::on(StampRun&& run, Moment moment, MessageOutbox& outbox) {
   for (const StampPut& stamp : run.stamps) store_.prefetch(stamp.place);
   for (StampPut& stamp : run.stamps) {
     stamp.run = ticket;
-    take_in_run(read, std::move(stamp), moment, outbox);
+    take_in_run(ticket, read, std::move(stamp), moment, outbox);
   }
   read_for_run(std::move(read), deadline, outbox);
 }
@@ -200,17 +200,22 @@ void Replica::merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Mom
   Merge& merge = std::get<Merge>(change);
   merge.run = ticket;
   if (Status status = check_arriving(merge); !status.ok()) return refuse(merge, std::move(status), outbox);
-  take_in_run(read, std::move(change), moment, outbox);
+  take_in_run(ticket, read, std::move(change), moment, outbox);
 }
 
-void Replica::take_in_run(RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox) {
+void Replica::take_in_run(uint64_t ticket, RunRead& read, Change&& change, Moment moment,
+                          MessageOutbox& outbox) {
   static const std::string kAbsent;
   const Place& place = place_of_change(change);
   const bool is_absent = read.was_leaf_empty(place, store_);
   bool is_pending = store_.pending(place) != 0;
   if (planted(Plant::kRunPassesPending)) is_pending = false;
-  if (is_pending || latches_.contains(place.identity))
-    return take(std::move(change), moment.now, moment.wall_now, outbox);
+  const bool is_behind_change = is_pending || latches_.contains(place.identity);
+  if (runs_.at(ticket).kind != OpenRun::Kind::kSlice) {
+    RunKeys& keys = statistics_.run_keys;
+    ++(is_behind_change ? keys.behind_change : is_absent ? keys.in_empty_leaf : keys.for_job);
+  }
+  if (is_behind_change) return take(std::move(change), moment.now, moment.wall_now, outbox);
   if (!is_absent) read.add(place);
   if (is_absent && try_change(change, &kAbsent, moment.now, moment.wall_now, outbox) == Step::kDone) return;
   latch(std::move(change));

@@ -92,11 +92,18 @@ class Replica final : public OwnReplica {
     return latches_.size() + reads_.size() + gets_waiting_.size() + scans_waiting_.size() +
            answers_waiting_.size();
   }
+  // How the present records were found for the keys of StampRuns and RunPuts.
+  struct RunKeys {
+    uint64_t behind_change = 0;  // The key was latched or pending.
+    uint64_t in_empty_leaf = 0;
+    uint64_t for_job = 0;
+  };
   struct Statistics {
     uint64_t arrivals_under_floor = 0;  // records with a version that isn't held, since the floor covers it
     uint64_t refused_by_ring = 0;       // changes that waited for their key when another ring came
     uint64_t leaf_reads = 0;            // leaves read from disk to check a get, a stamp or a merge
     uint64_t keys_of_runs = 0;          // that came in a StampRun or a RunPut
+    RunKeys run_keys = {};
   };
   const Statistics& statistics() const { return statistics_; }
   size_t latched_bytes() const { return latched_bytes_; }  // of changes that wait, expired ones too
@@ -187,7 +194,7 @@ class Replica final : public OwnReplica {
 
   Status check_takes_run() const;
   void merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
-  void take_in_run(RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox);
+  void take_in_run(uint64_t ticket, RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox);
   void read_for_run(RunRead&& read, Time deadline, MessageOutbox& outbox);
   Status check_replaces_all(const Merge& merge, const RecordHead& newest) const;
   void end_in_run(uint64_t ticket, Status status, MessageOutbox& outbox);

@@ -43,6 +43,10 @@ add_test(NAME simulation_index_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:
 add_test(NAME simulation_index_site_seeds
   COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off "--indexes --atomic --ordered --sites" 0.5)
 set_tests_properties(simulation_index_seeds simulation_index_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_restore_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 200 safety off --restores 1)
+add_test(NAME simulation_restore_site_seeds
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 safety ca "--restores --ordered --sites" 0.5)
+set_tests_properties(simulation_restore_seeds simulation_restore_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 # In this run, a pull is still under way when the copies become equal.

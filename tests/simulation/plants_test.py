@@ -45,6 +45,11 @@ class Plants(unittest.TestCase):
                 run = kvsim("--backups", "--plant", name, "--seeds", "50", "--minutes", "0.3", "--faults", "delay")
                 self.assertIn(" breaks I17:", run.stderr)
 
+    def test_runs_with_restores_find_a_value_that_was_not_replaced(self):
+        run = kvsim("--restores", "--plant", "run-counts-any-copy", "--seeds", "50", "--minutes", "1",
+                    "--faults", "partition,cut,kill", "--shrink", "0")
+        self.assertIn(" breaks I3:", run.stderr)
+
 
 class Switch(unittest.TestCase):
     def test_runs_with_a_cluster_secret_find_a_key_that_is_shared(self):

@@ -64,6 +64,8 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "A client also makes full and incremental backups of one moment. It includes --atomic");
   app.add_flag("--indexes", flags.indexes,
                "Clients also write to indexed buckets and scan them, while indexes are dropped and created");
+  app.add_flag("--restores", flags.restores,
+               "Clients also restore keys by bulk imports, over what others write");
   CLI::Option* sites = app.add_flag(
       "--sites", flags.sites,
       "The ring has several sites, which are cut off, join, leave and die. Requests are local or global. "
@@ -175,7 +177,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .backups = flags.backups,
                               .sites = flags.sites,
                               .layout = flags.layout,
-                              .indexes = flags.indexes};
+                              .indexes = flags.indexes,
+                              .restores = flags.restores};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -195,6 +198,7 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.atomic) command += " --atomic";
   if (flags.backups) command += " --backups";
   if (flags.indexes) command += " --indexes";
+  if (flags.restores) command += " --restores";
   if (flags.sites) command += " --sites";
   if (!flags.layout.empty()) command += cat(" --layout ", flags.layout);
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);

@@ -28,6 +28,7 @@ struct SeedFlags {
   bool atomic = false;
   bool backups = false;
   bool indexes = false;
+  bool restores = false;
   bool sites = false;
   std::string layout;
   uint32_t jobs = 1;

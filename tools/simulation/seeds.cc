@@ -202,6 +202,7 @@ bool Seeds::has_enough_moments() const {
 // A loss is accepted for what is healed; a core may always be found; none is overloaded, or meets a twin.
 bool Seeds::is_of_mode(std::string_view what) const {
   if (what.starts_with("indexes: ")) return settings_.indexes;
+  if (what.starts_with("restores: ")) return settings_.restores;
   if (what.starts_with("backups: ")) return settings_.backups && what != sighting::kShopExcused;
   if (settings_.sites || what.starts_with("sites: ")) return settings_.sites && what.starts_with("sites: ");
   if (what.starts_with("ordered: ")) return settings_.ordered;

@@ -128,6 +128,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.ordered) add_watch_load();
   if (settings_.consistent) add_registers();
   if (settings_.indexes) add_indexes();
+  if (settings_.restores) restorer_ = std::make_unique<Restorer>(world_, *workload_, restorer_settings());
   if (settings_.consistent || has_secret()) watch_frames();
   add_nemesis();
   if (layout_) add_sites();
@@ -352,7 +353,14 @@ void SimulatedRing::add_workload() {
   if (settings_.consistent) settings.consistent_bucket = consistent_bucket_of(settings_);
   settings.ordered = settings_.ordered;
   settings.credentials = credentials();
+  if (settings_.restores) settings.more_keys = Restorer::crowded_keys(restorer_settings());
   workload_ = std::make_unique<Workload>(world_, network_, history_, std::move(settings));
+}
+
+Restorer::Settings SimulatedRing::restorer_settings() const {
+  return {.partitions = common_.partitions,
+          .sites = settings_.sites,
+          .seed = hash_bytes(settings_.seed, "restores")};
 }
 
 std::vector<Address> SimulatedRing::client_addresses() const {

@@ -27,6 +27,7 @@
 #include "tools/simulation/simulation.h"
 #include "tools/simulation/sites/site_run.h"
 #include "tools/simulation/workload/cold_keys.h"
+#include "tools/simulation/workload/restorer.h"
 #include "tools/simulation/workload/update_load.h"
 #include "tools/simulation/workload/user_load.h"
 #include "tools/simulation/workload/watch_load.h"
@@ -103,6 +104,7 @@ class SimulatedRing {
  private:
   void add_node(uint32_t number);
   void add_workload();
+  Restorer::Settings restorer_settings() const;
   void add_cold_keys();
   void add_user_load();
   void add_update_load();
@@ -164,6 +166,7 @@ class SimulatedRing {
   std::unique_ptr<TlsOperator> tls_operator_;  // nullptr: a run without TLS
   Nodes nodes_;
   std::unique_ptr<Workload> workload_;
+  std::unique_ptr<Restorer> restorer_;
   std::unique_ptr<ColdKeys> cold_keys_;
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<UpdateLoad> update_load_;

@@ -46,6 +46,7 @@ struct SimulationSettings {
       false;  // The layout then decides the number of nodes (sites/site_layout.h). Clients also update.
   std::string layout = {};  // the copies in each site; if it is empty, the seed chooses
   bool indexes = false;     // Clients also scan indexes (indexes/index_run.h).
+  bool restores = false;    // They also restore keys by runs (workload/restorer.h).
 };
 
 struct SimulationResult {

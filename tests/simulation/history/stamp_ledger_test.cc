@@ -86,6 +86,26 @@ TEST_F(UnknownWrite, IsNotOneThatFailedWhichNoDiskMaySee) {
   EXPECT_EQ(story_.verdict(), "I5");
 }
 
+TEST_F(UnknownWrite, OfARunIsKnownByItsValue) {
+  story_.fail(story_.begin_put("u", {.is_in_run = true}), unavailable("nothing was written"));
+  EXPECT_EQ(story_.verdict(), "");
+  reaches_a_disk({.dot = kA1, .value = "u"});
+  EXPECT_EQ(story_.verdict(), "I5");
+}
+
+TEST_F(UnknownWrite, OfARunMayLeaveAnOlderValueUntilItIsAcknowledged) {
+  put();
+  const OperationIndex run = story_.begin_put("u", {.client = 1, .read_first = true, .is_in_run = true});
+  story_.fail(run, unknown_outcome("too few copies"));
+  reaches_a_disk({.dot = kB1, .value = "u"});
+  story_.get({"a", "u"}, Dots{kA1, kB1});
+  EXPECT_EQ(story_.verdict(), "");
+
+  story_.put("w", {.boot = kOther.boot, .nodes = {"n1", "n2"}}, {.client = 1, .is_in_run = true});
+  story_.get({"a", "w"}, Dots{kA1, {kOther, 2}});
+  EXPECT_EQ(story_.verdict(), "I3");
+}
+
 TEST_F(UnknownWrite, IsNoBridgeToADeleteOfLongAgo) {
   story_.stamps = nullptr;
   ask("u", {.client = 1});

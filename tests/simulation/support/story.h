@@ -36,6 +36,7 @@ struct PutAs {
   uint32_t client = 0;
   bool read_first = false;
   std::optional<uint64_t> ttl_ms = {};
+  bool is_in_run = false;
 };
 
 // What a receipt tells: who acknowledged it, the record's context, and whether siblings stayed.
@@ -73,6 +74,7 @@ class Story {
     operation.client = as.client;
     operation.request = {put, std::chrono::seconds(5)};
     operation.first_try = as.first_try;
+    operation.is_in_run = as.is_in_run;
     return history.invoke(operation, now);
   }
   void acknowledge(OperationIndex index, const Receipt& as) {

@@ -261,6 +261,7 @@ bool Causality::has_replaced(const Write& later, const Write& write) const {
   // Beside a blind put nothing stays of what its coordinator held, nor beside a winner.
   const bool alone = later.left_alone || later.is_blind() || history_.last_writer_wins;
   if (alone && later.left && write.is_within(*later.left)) return true;
+  if (later.check_of_run) return must_include(write, *later.check_of_run);
   return later.reads_first && later.known != kNever &&
          must_include(write, {.invoked = later.invoked,
                               .completed = later.known,

@@ -40,6 +40,7 @@ struct Operation {
 
   std::string client_site = {};  // It is empty in a run without sites.
   bool is_local = false;
+  bool is_in_run = false;  // The put stands for one key of a run of imports (workload/restorer.h).
 
   // Returns the site whose owners count. It is empty if all do.
   std::string scope() const { return is_local ? client_site : std::string(); }

@@ -95,6 +95,7 @@ class Sorter {
     if (!is_ok(operation) || receipt == nullptr) return;
     write.acknowledged = true;
     learn(write, operation.completed, operation.completed_at);
+    if (operation.is_in_run) write.check_of_run = look_between(operation, operation);
     take_acknowledgements(write, operation, *receipt);
     take_left(history, write, operation, *receipt);
   }
@@ -113,7 +114,7 @@ class Sorter {
     write.invoked_at = operation.invoked_at;
     if (put.ttl_ms) write.ttl = std::chrono::milliseconds(*put.ttl_ms);
     write.synced = put.durability.value_or(Durability::kSynced) == Durability::kSynced;
-    write.reads_first = !put.context && (put.read_first || put.is_delete());
+    write.reads_first = !put.context && !operation.is_in_run && (put.read_first || put.is_delete());
     if (put.context) write.context = context(history, *put.context);
     if (!operation.context_source) return;
     const ClientReply& source = history_.operations()[*operation.context_source].reply;
@@ -165,11 +166,14 @@ class Sorter {
 
   void ask_disks(const KeyHistory& history, Write& write) const {
     if (!write.is_delete) write.stamps = ring_.stamps->stamps_of(history.tag, write.value);
-    const std::optional<OperationName> name = operation_named_in(history_.operations()[write.index].reply);
-    if (!name) return;
+    const Operation& operation = history_.operations()[write.index];
+    const std::optional<OperationName> name = operation_named_in(operation.reply);
+    if (!name && !operation.is_in_run) return;
     if (write.is_delete) write.stamps = ring_.stamps->stamps_of(name->operation);
     if (write.acknowledged) return;
-    const std::optional<StampLedger::Stamped> stamped = ring_.stamps->last_of(name->operation);
+    const std::optional<StampLedger::Stamped> stamped = operation.is_in_run
+                                                            ? ring_.stamps->last_of(history.tag, write.value)
+                                                            : ring_.stamps->last_of(name->operation);
     write.last_stamped = stamped ? stamped->step : 0;
     if (stamped && !write.stamped_until) write.stamped_until = stamped->at;
   }

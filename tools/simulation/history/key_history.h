@@ -30,6 +30,19 @@ struct Held {
   bool is_hint() const { return !hint_for.empty(); }
 };
 
+// Whom an answer must have asked.
+struct Look {
+  Step invoked = 0;
+  Step completed = 0;
+  uint32_t read_quorum = 0;  // owners; 0: the default, of whatever list it went by
+  std::string node;          // that one alone
+  bool healed = false;       // everything had converged before
+  Time invoked_at{};
+  Time completed_at{};
+  uint64_t epoch = 0;     // of the ring that it went by; 0: it doesn't say
+  std::string site = {};  // If it is set, only the owners in this site were asked.
+};
+
 // A put or delete, with all tries of it by its operation id.
 struct Write {
   OperationIndex index = 0;  // of the first try
@@ -62,6 +75,8 @@ struct Write {
   std::vector<CausalContext> shown_within;
 
   std::vector<Held> held;
+  // A run is stamped blind. If it is acknowledged, it has replaced all that this look would have found.
+  std::optional<Look> check_of_run;
 
   // The context surely covers its dot, which may be unknown.
   bool is_within(const CausalContext& by) const {
@@ -74,19 +89,6 @@ struct Write {
   bool was_stamped_before(Step step) const { return std::min(known, last_stamped) < step; }
   bool is_blind() const { return !context && !reads_first; }
   std::optional<Dot> dot() const { return dots.empty() ? std::nullopt : std::optional<Dot>(*dots.begin()); }
-};
-
-// Whom an answer must have asked.
-struct Look {
-  Step invoked = 0;
-  Step completed = 0;
-  uint32_t read_quorum = 0;  // owners; 0: the default, of whatever list it went by
-  std::string node;          // that one alone
-  bool healed = false;       // everything had converged before
-  Time invoked_at{};
-  Time completed_at{};
-  uint64_t epoch = 0;     // of the ring that it went by; 0: it doesn't say
-  std::string site = {};  // If it is set, only the owners in this site were asked.
 };
 
 // What one answer said about one key.

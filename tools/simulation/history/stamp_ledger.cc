@@ -19,26 +19,39 @@ void StampLedger::wrote(KeyTag key, std::string_view record, Stamped now) {
   const Result<RecordOutline> outline = decode_record_outline(record);
   CHECK(outline.ok());
   for (const Version& version : outline->versions) {
-    if (!version.operation) continue;
+    if (!version.operation) {
+      const bool is_new =
+          version.kind == VersionKind::kValue && without_operation_.emplace(key, version.dot).second;
+      if (is_new) count_value(key, record, version.dot, now);
+      continue;
+    }
     Stamps& stamps = stamps_[without_api_token(version.operation)];
     if (std::find(stamps.dots.begin(), stamps.dots.end(), version.dot) != stamps.dots.end()) continue;
     stamps.dots.push_back(version.dot);
     stamps.last = now;
-    if (version.kind == VersionKind::kValue) count_value(key, record, version.dot);
+    if (version.kind == VersionKind::kValue) count_value(key, record, version.dot, now);
   }
 }
 
-void StampLedger::count_value(KeyTag key, std::string_view record, const Dot& dot) {
+void StampLedger::count_value(KeyTag key, std::string_view record, const Dot& dot, Stamped now) {
   const Result<Record> whole = decode_record(record);
   CHECK(whole.ok());
   for (const Version& version : whole->versions) {
-    if (version.dot == dot) ++stamps_of_values_[{key, std::hash<std::string_view>()(version.value)}];
+    if (version.dot != dot) continue;
+    Stamps& stamps = stamps_of_values_[{key, std::hash<std::string_view>()(version.value)}];
+    stamps.dots.push_back(dot);
+    stamps.last = now;
   }
 }
 
 std::optional<StampLedger::Stamped> StampLedger::last_of(const OperationId& operation) const {
   const auto stamps = stamps_.find(without_api_token(operation));
   return stamps == stamps_.end() ? std::nullopt : std::optional(stamps->second.last);
+}
+
+std::optional<StampLedger::Stamped> StampLedger::last_of(KeyTag key, std::string_view value) const {
+  const auto stamps = stamps_of_values_.find({key, std::hash<std::string_view>()(value)});
+  return stamps == stamps_of_values_.end() ? std::nullopt : std::optional(stamps->second.last);
 }
 
 size_t StampLedger::stamps_of(const OperationId& operation) const {
@@ -48,7 +61,7 @@ size_t StampLedger::stamps_of(const OperationId& operation) const {
 
 size_t StampLedger::stamps_of(KeyTag key, std::string_view value) const {
   const auto stamps = stamps_of_values_.find({key, std::hash<std::string_view>()(value)});
-  return stamps == stamps_of_values_.end() ? 0 : stamps->second;
+  return stamps == stamps_of_values_.end() ? 0 : stamps->second.dots.size();
 }
 
 }  // namespace ringkv::simulation

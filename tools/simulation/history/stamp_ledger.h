@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
@@ -29,6 +30,8 @@ class StampLedger {
 
   // No stamp of it was made later. Nothing: no disk has ever seen one.
   std::optional<Stamped> last_of(const OperationId& operation) const;
+  // The same for a value. The versions of a run name no operation.
+  std::optional<Stamped> last_of(KeyTag key, std::string_view value) const;
 
   size_t stamps_of(const OperationId& operation) const;
   // Under whatever operation ids: a client gives a new one to a put of which it is told that nothing was
@@ -42,10 +45,11 @@ class StampLedger {
   };
   using ValueName = std::pair<KeyTag, size_t>;  // the value's hash
 
-  void count_value(KeyTag key, std::string_view record, const Dot& dot);
+  void count_value(KeyTag key, std::string_view record, const Dot& dot, Stamped now);
 
   std::unordered_map<OperationId, Stamps> stamps_;
-  std::map<ValueName, size_t> stamps_of_values_;
+  std::map<ValueName, Stamps> stamps_of_values_;
+  std::set<std::pair<KeyTag, Dot>> without_operation_;
 };
 
 }  // namespace ringkv::simulation

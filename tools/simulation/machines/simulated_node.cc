@@ -440,7 +440,17 @@ void SimulatedNode::change_ring(RingEdit edit, std::function<void(Status)> done)
   process_->node.member()->change_ring(std::move(edit), clock_.now() + kAnsweredWithin, std::move(done));
 }
 
-void SimulatedNode::count_figures() { settings_.on_figures(figures()); }
+void SimulatedNode::count_figures() {
+  Statistics counted = figures();
+  if (!counted.empty()) {
+    // These are no metrics, because they would tell an operator nothing.
+    const Replica::RunKeys& keys = life()->replica_statistics().run_keys;
+    counted["runs.keys_behind_change"] = static_cast<double>(keys.behind_change);
+    counted["runs.keys_in_empty_leaf"] = static_cast<double>(keys.in_empty_leaf);
+    counted["runs.keys_for_job"] = static_cast<double>(keys.for_job);
+  }
+  settings_.on_figures(counted);
+}
 
 void SimulatedNode::fail_disk(DiskCall call, uint64_t nth, DiskError error) {
   if (call == DiskCall::kSync) {

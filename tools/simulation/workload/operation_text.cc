@@ -49,6 +49,7 @@ std::string text_of(const Operation& operation) {
   const auto& put = std::get<ClientPut>(body);
   std::string text = put.is_delete() ? "delete " : "put ";
   text += cat(put.bucket, "/", put.key, " ", short_form(std::string(payload_of(put.change))));
+  if (operation.is_in_run) return text + ", in a run";
   if (!put.context) text += put.read_first || put.is_delete() ? ", reading first" : ", blind";
   if (put.context) text += put.context->empty() ? ", replacing nothing" : ", with a context";
   if (operation.context_source) text += cat(" of operation ", *operation.context_source);

@@ -56,6 +56,7 @@ Workload::Workload(World& world, SimulatedNetwork& network, History& history, Se
   for (uint32_t i = 0; i < settings_.keys; ++i) keys_.push_back({std::string(kLwwBucket), cat("k", i)});
   for (uint32_t i = 0; has_sites() && i < settings_.keys; ++i)
     keys_.push_back({std::string(kLocalBucket), cat("k", i)});
+  for (const auto& [bucket, key] : settings_.more_keys) keys_.push_back({bucket, key});
   if (settings_.ordered) {
     for (const std::string& key : ordered_keys()) ordered_keys_.push_back({std::string(kOrderedBucket), key});
     keys_.insert(keys_.end(), ordered_keys_.begin(), ordered_keys_.end());
@@ -193,10 +194,10 @@ void Workload::act_now() {
 }
 
 // Those that know the ring do half of the work.
-uint32_t Workload::any_client() {
+uint32_t Workload::any_client(Random& random) const {
   const auto nodes = static_cast<uint32_t>(settings_.nodes.size());
-  if (random_.one_in(2)) return nodes + static_cast<uint32_t>(random_.below(kClientsThatRoute));
-  const auto client = static_cast<uint32_t>(random_.below(clients_.size()));
+  if (random.one_in(2)) return nodes + static_cast<uint32_t>(random.below(kClientsThatRoute));
+  const auto client = static_cast<uint32_t>(random.below(clients_.size()));
   return client >= nodes || settings_.is_member(client) ? client : nodes;
 }
 
@@ -433,6 +434,12 @@ std::vector<std::pair<std::string, std::string>> Workload::keys() const {
   return keys;
 }
 
+std::vector<std::pair<std::string, std::string>> Workload::written_keys() const {
+  std::vector<std::pair<std::string, std::string>> written = keys();
+  written.resize(written.size() - kRestingKeys);
+  return written;
+}
+
 void Workload::note_scope(uint32_t client, Operation& operation) const {
   operation.client_site = site_of_client(client);
   const ClientRequest::Body& body = operation.request.body;
@@ -444,28 +451,50 @@ void Workload::note_scope(uint32_t client, Operation& operation) const {
     operation.is_local = is_local_in_run(scan->bucket, scan->scope);
 }
 
-void Workload::submit(uint32_t client, Operation operation) {
+OperationIndex Workload::invoke(uint32_t client, Operation operation) {
   operation.client = client;
   note_scope(client, operation);
-  ClientRequest request = operation.request;
   const OperationIndex index = history_.invoke(std::move(operation), world_.events.now());
   ++under_way_;
-  if (settings_.only && !quiet_ && !history_.operations()[index].cursor_source)
-    asked_.back().what += cat(clients_[client]->name(), ": ", text_of(history_.operations()[index]), "; ");
   if (world_.trace.has_text())
     remark(client,
            cat("operation ", index, " is ", text_of(history_.operations()[index]),
                history_.operations()[index].is_local ? cat(", local in ", site_of_client(client)) : ""));
+  return index;
+}
+
+void Workload::complete(uint32_t client, OperationIndex index, ClientReply reply) {
+  --under_way_;
+  if (world_.trace.has_text()) remark(client, cat("operation ", index, ": ", text_of(reply)));
+  history_.complete(index, std::move(reply), world_.events.now());
+}
+
+void Workload::submit(uint32_t client, Operation operation) {
+  ClientRequest request = operation.request;
+  const OperationIndex index = invoke(client, std::move(operation));
+  if (settings_.only && !quiet_ && !history_.operations()[index].cursor_source)
+    asked_.back().what += cat(clients_[client]->name(), ": ", text_of(history_.operations()[index]), "; ");
   clients_[client]->submit(std::move(request), [this, client, index](ClientReply reply) {
     on_reply(client, index, std::move(reply));
   });
 }
 
+void Workload::submit_for(uint32_t client, ClientRequest request, std::vector<Operation> operations,
+                          std::function<void(const Status&)> done) {
+  std::vector<OperationIndex> indexes;
+  indexes.reserve(operations.size());
+  for (Operation& operation : operations) indexes.push_back(invoke(client, std::move(operation)));
+  clients_[client]->submit(std::move(request),
+                           [this, client, indexes, done = std::move(done)](const ClientReply& reply) {
+                             for (const OperationIndex index : indexes) complete(client, index, reply);
+                             done(reply.status);
+                           });
+  clients_[client]->end_turn();
+}
+
 void Workload::on_reply(uint32_t client, OperationIndex index, ClientReply reply) {
-  --under_way_;
   const bool named = operation_named_in(reply).has_value();
-  if (world_.trace.has_text()) remark(client, cat("operation ", index, ": ", text_of(reply)));
-  history_.complete(index, std::move(reply), world_.events.now());
+  complete(client, index, std::move(reply));
   if (named) writes_.push_back(index);
   note_sightings(history_.operations()[index]);
   learn(client, index);

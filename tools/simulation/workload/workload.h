@@ -55,6 +55,7 @@ class Workload {
     uint64_t seed = 0;
     std::optional<Numbers> only;  // of the operations; nothing: all
     const SimulatedCredentials* credentials = nullptr;
+    std::vector<std::pair<std::string, std::string>> more_keys = {};  // with their buckets
   };
 
   Workload(World& world, SimulatedNetwork& network, History& history, Settings settings);
@@ -75,7 +76,14 @@ class Workload {
   // The same for those alone that are asked; and before it a put of every key through each of them.
   void read_through(const std::vector<uint32_t>& nodes);
   void write_everything(const std::vector<uint32_t>& nodes);
-  std::vector<std::pair<std::string, std::string>> keys() const;  // with their buckets
+  std::vector<std::pair<std::string, std::string>> keys() const;          // with their buckets
+  std::vector<std::pair<std::string, std::string>> written_keys() const;  // without the resting ones
+
+  // These two lend the clients to others. The client sends `request`. The history gets `operations` in its
+  // place, and each of them has its reply.
+  uint32_t any_client(Random& random) const;
+  void submit_for(uint32_t client, ClientRequest request, std::vector<Operation> operations,
+                  std::function<void(const Status&)> done);
 
   uint64_t under_way() const { return under_way_; }
   std::vector<std::string> client_names() const;
@@ -115,6 +123,8 @@ class Workload {
   void on_range_page(uint32_t client, OperationIndex index);
   void change_ring(uint32_t client);
   void submit_ring_change(uint32_t client);
+  OperationIndex invoke(uint32_t client, Operation operation);
+  void complete(uint32_t client, OperationIndex index, ClientReply reply);
   void submit(uint32_t client, Operation operation);
   void on_reply(uint32_t client, OperationIndex index, ClientReply reply);
   void note_sightings(const Operation& operation);
@@ -122,7 +132,7 @@ class Workload {
 
   void remark(uint32_t client, const std::string& message) const;
 
-  uint32_t any_client();
+  uint32_t any_client() { return any_client(random_); }
   const std::string& any_node();
   AskedScope any_scope();
   uint32_t any_quorum(uint32_t client, const std::string& bucket, const AskedScope& scope);

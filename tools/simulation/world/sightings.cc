@@ -72,6 +72,10 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kIndexBuildMet,
     sighting::kIndexEntriesCompared,
     sighting::kIndexFileSetAside,
+    sighting::kRunAcknowledged,
+    sighting::kRunRefused,
+    sighting::kRunUnknown,
+    sighting::kImportedSingly,
     sighting::kHitInRound,
     sighting::kRestedKeyUsed,
     sighting::kSwapped,
@@ -167,6 +171,9 @@ constexpr NodeFigure kSeenByNodes[] = {
     {"registers.retired", "consistent: a marker was retired"},
     {"watch.comparisons", "mirrors: a view was compared with its group"},
     {"atomic.overdue_intents", "atomic: a proposer stopped waiting for an intent"},
+    {"runs.keys_behind_change", "restores: a key of a run was latched or pending"},
+    {"runs.keys_in_empty_leaf", "restores: a key of a run lay in an empty leaf"},
+    {"runs.keys_for_job", "restores: a key of a run was left to its job"},
 };
 
 constexpr std::string_view kKindsOfSteps[] = {"join", "leave",    "replace", "weight",

@@ -101,6 +101,10 @@ inline constexpr std::string_view kIndexBuildMet = "indexes: a page was refused 
 inline constexpr std::string_view kIndexEntriesCompared =
     "indexes: the entries on a disk equalled its records";
 inline constexpr std::string_view kIndexFileSetAside = "indexes: a damaged file of entries was set aside";
+inline constexpr std::string_view kRunAcknowledged = "restores: a run was acknowledged";
+inline constexpr std::string_view kRunRefused = "restores: a run was refused";
+inline constexpr std::string_view kRunUnknown = "restores: the outcome of a run was unknown";
+inline constexpr std::string_view kImportedSingly = "restores: a key of a failed run was imported singly";
 inline constexpr std::string_view kSiteCutOff = "sites: a site was cut off";
 inline constexpr std::string_view kLocalWhileCutOff = "sites: a site that was cut off served a local request";
 inline constexpr std::string_view kLocalAcknowledged =
