@@ -143,9 +143,9 @@ Status Coordinator::check_may_stamp(const ClientPut& put, const BucketDescriptio
                                     RequestScope scope) const {
   if (!puts_refused_.empty() && !only_removes(put))
     return out_of_space(cat("key ", display_key(put.key), " is not stored: ", puts_refused_));
-  const Status status = bucket.is_consistent()
-                            ? registers_->check_may_propose(place, put.key)
-                            : environment_.view.check_fit_to_stamp(place.partition, scope.site);
+  Status status = bucket.is_consistent() ? registers_->check_may_propose(place, put.key)
+                                         : environment_.view.check_fit_to_stamp(place.partition, scope.site);
+  if (status.ok() && put.is_run()) status = environment_.settings.replica->check_stamps_runs(place.partition);
   return status.ok() ? Status() : status.with_message(status.message() + "; nothing was written");
 }
 

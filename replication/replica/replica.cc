@@ -139,15 +139,19 @@ void Replica::on(SlicePut slice, Moment moment, MessageOutbox& outbox) {
   read_for_run(std::move(read), slice.deadline, outbox);
 }
 
+// An incomplete owner's stamps would replace only what it holds, and its copy would count as a read.
+Status Replica::check_stamps_runs(Partition partition) const {
+  bool is_complete = wholeness_.is_whole(partition);
+  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
+  return is_complete ? Status() : not_whole().with_reason(StatusReason::kCannotPropose);
+}
+
 void Replica::on(StampRun&& run, Moment moment, MessageOutbox& outbox) {
   CHECK(!run.stamps.empty());
   const StampPut& first = run.stamps.front();
   Status status = check_owned(first.place, first.key);
   if (status.ok()) status = check_takes_run();
-  // The stamps would replace only what this node holds, and its copy would count as a read.
-  bool is_complete = wholeness_.is_whole(first.place.partition);
-  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
-  if (status.ok() && !is_complete) status = not_whole().with_reason(StatusReason::kCannotPropose);
+  if (status.ok()) status = check_stamps_runs(first.place.partition);
   if (!status.ok()) return outbox.send(settings_.self, StampPutAck{run.request, settings_.self, status});
 
   const Time deadline = first.deadline;
