@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "base/limits.h"
 #include "base/requests/run_limits.h"
+#include "ringkv/store.h"
 
 namespace ringkv {
 

@@ -54,6 +54,13 @@ TEST(RequestKinds, AFlagCanChangeTheEffectAndTheRole) {
   EXPECT_EQ(traits_of({ClientForceRing{.apply = true}}).effect, Effect::kChange);
 }
 
+TEST(RequestKinds, ABulkImportNeedsAnAdministrator) {
+  const ClientRequest run{ClientPut{.key = "k", .change = EncodedRun{"encoded"}}};
+  EXPECT_EQ(check_permitted({"app", Role::kWrite}, run),
+            forbidden("a bulk import needs the role admin, which 'app' doesn't have"));
+  EXPECT_EQ(check_permitted({"operator", Role::kAdmin}, run), Status());
+}
+
 TEST(RequestKinds, OnlyARequestThatIsForwardedByNameHasATarget) {
   const auto target = [](ClientRequest::Body body) {
     const ClientRequest request{std::move(body)};

@@ -82,7 +82,8 @@ class ScriptedMail {
   }
   static bool is_of_round(FrameType type) {
     return (type >= FrameType::kReplicaPut && type <= FrameType::kReplicaGetReply) ||
-           (type >= FrameType::kRegisterPrepare && type <= FrameType::kRegisterReadReply);
+           (type >= FrameType::kRegisterPrepare && type <= FrameType::kRegisterReadReply) ||
+           type == FrameType::kRunPut;
   }
 
   bool is_lost(const Letter& letter) const {

@@ -321,6 +321,17 @@ TEST(WireCodec, TheHandshakeComesBack) {
   EXPECT_EQ(codec.decode_welcome(only_frame(refusal)).status(), forbidden("another cluster"));
 }
 
+TEST(WireCodec, AWelcomeSaysWhetherTheNodeTakesRuns) {
+  for (const bool takes_runs : {false, true}) {
+    WireCodec codec;
+    Welcome welcome{1, {2}, {3}, "n1", {4}};
+    welcome.takes_runs = takes_runs;
+    std::string bytes;
+    codec.encode(welcome, 9, bytes);
+    EXPECT_EQ(codec.decode_welcome(only_frame(bytes))->takes_runs, takes_runs);
+  }
+}
+
 TEST(WireCodec, AHelloBringsItsTokenAndFitsAnUnauthenticatedFrame) {
   WireCodec codec;
   const std::string token = api_token_text({~0ULL, std::string(kTokenSecretBytes, 's')});

@@ -105,6 +105,18 @@ TEST(PeerCodec, EveryFieldOfAReplicaPutComesBackButItsPlace) {
   EXPECT_EQ(got.place.storage_key, "");
 }
 
+TEST(PeerCodec, EveryFieldOfARunPutComesBack) {
+  const RunPut put{5, "b", std::make_shared<const std::string>("records"), Conflict::kLastWriterWins,
+                   kNow + kSampleTimeout};
+  const RunPut got = sent_through(put);
+  EXPECT_EQ(got.request, 5U);
+  EXPECT_EQ(got.bucket, "b");
+  EXPECT_EQ(*got.records, "records");
+  EXPECT_EQ(got.conflict, Conflict::kLastWriterWins);
+  EXPECT_EQ(got.deadline, put.deadline);
+  EXPECT_EQ(channel_of(put), PeerChannel::kRequests);
+}
+
 TEST(PeerCodec, ARecordComesBackWithItsHash) {
   const ReplicaGetReply got = sent_through(ReplicaGetReply{6, {0xA1}, {}, false, sample_record(), {1, 2}});
   EXPECT_EQ(got.request, 6U);
