@@ -284,7 +284,6 @@ RINGKV_PLANT(kImportWithoutRead, "import-without-read", "an import ignores what 
 RINGKV_PLANT(kRunPassesPending, "run-passes-pending", "a run reads a key whose newest record isn't committed", "seeds")
 RINGKV_PLANT(kRunTrustsAnyLeaf, "run-trusts-any-leaf", "a run takes every key for absent", "seeds")
 RINGKV_PLANT(kRunCountsKeys, "run-counts-keys", "a run takes a leaf with only tombstones for empty", "seeds")
-RINGKV_PLANT(kRunMissesBareContext, "run-misses-bare-context", "a run overlooks a record without versions", "seeds")
 RINGKV_PLANT(kRunReadsUnlatched, "run-reads-unlatched", "a key may change while a run reads it", "seeds")
 RINGKV_PLANT(kRunUnreadIsAbsent, "run-unread-is-absent", "the keys that a run's job has not read are absent", "seeds")
 RINGKV_PLANT(kRunCountsAnyCopy, "run-counts-any-copy", "a copy counts although it leaves an old version", "seeds")

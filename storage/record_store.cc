@@ -31,7 +31,6 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       floors_(std::move(recovered.floors)),
       claimed_boots_(claimed_boots(past_boots_, floors_)),
       leaves_(std::move(recovered.leaves.leaves)),
-      may_hold_bare_context_(leaves_.partitions(), !recovered.is_new),
       markers_(std::move(recovered.markers)),
       bucket_map_(leaves_, recovered.rows ? *std::move(recovered.rows) : RowTable(leaves_)),
       due_times_(leaves_.partitions()),
@@ -68,13 +67,11 @@ Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, E
   return std::optional<RecordHead>(std::move(*head));
 }
 
-// Tombstones count as no key, so the hash decides.
+// Tombstones and bare contexts count as no key, so the hash decides.
 bool RecordStore::is_leaf_empty(LeafId leaf) const {
   if (planted(Plant::kRunTrustsAnyLeaf)) return true;
   if (planted(Plant::kRunCountsKeys)) return leaves_.at(leaf).keys == 0;
-  bool may_hide_record = may_hold_bare_context_[leaf / kLeavesPerPartition];
-  if (planted(Plant::kRunMissesBareContext)) may_hide_record = false;
-  return leaves_.at(leaf) == Leaf() && !may_hide_record;
+  return leaves_.at(leaf) == Leaf();
 }
 
 std::optional<RecordHead> RecordStore::committed_head(const Place& place) {
@@ -267,7 +264,6 @@ void RecordStore::strip_for_disk(Partition partition, EncodedRecord& record) con
 
 void RecordStore::stage(const Place& place, EncodedRecord record, const RecordHead& before) {
   CHECK(!record.head.absent());
-  if (record.head.dots.empty()) may_hold_bare_context_[place.partition] = true;
   highest_time_ = std::max(highest_time_, record.head.context.highest_time);
   strip_for_disk(place.partition, record);
   open_batch_->put(Family::kData, place.storage_key, *record.bytes);

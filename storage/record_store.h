@@ -300,8 +300,6 @@ class RecordStore {
   std::vector<Mark> committed_marks_;
   uint64_t mark_commits_ = 0;
   LeafTable leaves_;
-  // By partition. A record without versions has no hash, so no leaf shows it.
-  std::vector<bool> may_hold_bare_context_;
   MarkerCounts markers_;
   BucketMap bucket_map_;
   DueTimes due_times_;

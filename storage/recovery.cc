@@ -136,24 +136,11 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
     known.push_back(boot);
   }
 
-  // A damaged store may have records although it has lost its boots.
-  bool is_new = known.empty();
-  if (is_new) {
-    const std::unique_ptr<Cursor> records = engine.seek(Family::kData, "", "");
-    is_new = !records->valid() && records->status().ok();
-  }
-
   boots->lives.emplace_back(actor.boot, 0);
   if (Status status = write_meta(engine, kBootsKey, encode(*boots)); !status.ok()) return status;
-  return RecoveredStore{std::move(*leaves),
-                        actor,
-                        std::move(past),
-                        std::move(known),
-                        std::move(*floors),
-                        std::move(retired),
-                        std::move(*markers),
-                        std::nullopt,
-                        is_new};
+  return RecoveredStore{
+      std::move(*leaves), actor, std::move(past), std::move(known), std::move(*floors), std::move(retired),
+      std::move(*markers)};
 }
 
 Floor claimed_boots(Floor past_boots, const FloorTable& floors) {

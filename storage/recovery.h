@@ -33,7 +33,6 @@ struct RecoveredStore {
   std::unique_ptr<RetiredBoots> retired;  // The floors refer to it.
   MarkerCounts markers;
   std::optional<RowTable> rows = {};  // of the bucket map; without them, no partition with records is built
-  bool is_new = false;                // The store has never held a record.
 };
 
 // Returns the past boots that the node still claims by their counters. See FloorTable::outgrow.

@@ -137,13 +137,16 @@ TEST_F(ReplicaRuns, AContextWithoutVersionsIsRead) {
   expect_old_version_replaced();
 }
 
-// Such a store may hold a context without versions, which no leaf shows.
-TEST_F(ReplicaRuns, NoLeafCountsAsEmptyAfterARestart) {
-  StoreFixture disk;
-  const LeafId leaf = StoreFixture::place("k").leaf;
-  EXPECT_TRUE(disk.store->is_leaf_empty(leaf));
-  disk.kill();
-  EXPECT_FALSE(disk.store->is_leaf_empty(leaf));
+TEST_F(ReplicaRuns, ALeafStillProvesAbsenceAfterARestart) {
+  StoreFixture node;
+  const Place place = StoreFixture::place("k");
+  node.store->stage(place, node.store->encoded(place, "k", bare({kOld})), RecordHead());
+  ASSERT_EQ(node.commit(), Status());
+
+  node.kill();
+
+  EXPECT_FALSE(node.store->is_leaf_empty(place.leaf));
+  EXPECT_TRUE(node.store->is_leaf_empty(StoreFixture::place(neighbour()).leaf));
 }
 
 // A job would read the disk before the commit, and end after it.
