@@ -281,19 +281,34 @@ RINGKV_PLANT(kImportWithoutRead, "import-without-read", "an import ignores what 
              "simulation:ExportsAndImports.AnImportReplacesWhatItsOwnerHasMissed")
 
 // Runs
-RINGKV_PLANT(kRunPassesPending, "run-passes-pending", "a run reads a key whose newest record isn't committed", "seeds")
-RINGKV_PLANT(kRunTrustsAnyLeaf, "run-trusts-any-leaf", "a run takes every key for absent", "seeds")
-RINGKV_PLANT(kRunCountsKeys, "run-counts-keys", "a run takes a leaf with only tombstones for empty", "seeds")
-RINGKV_PLANT(kRunReadsUnlatched, "run-reads-unlatched", "a key may change while a run reads it", "seeds")
-RINGKV_PLANT(kRunUnreadIsAbsent, "run-unread-is-absent", "the keys that a run's job has not read are absent", "seeds")
-RINGKV_PLANT(kRunCountsAnyCopy, "run-counts-any-copy", "a copy counts although it leaves an old version", "seeds")
-RINGKV_PLANT(kRunCountsIncomplete, "run-counts-incomplete", "an incomplete owner stamps a run, or counts for it", "seeds")
-RINGKV_PLANT(kRunNeedsOnlyW, "run-needs-only-w", "a run needs w copies although r is larger", "seeds")
-RINGKV_PLANT(kRunAckedEarly, "run-acked-early", "a run's copy is acknowledged before its last key is merged", "seeds")
-RINGKV_PLANT(kRunOfTwoPartitions, "run-of-two-partitions", "a run may have keys of other partitions", "seeds")
-RINGKV_PLANT(kRunRefusedAfterStamp, "run-refused-after-stamp", "a run is refused although it has stamped keys", "seeds")
-RINGKV_PLANT(kRunOfRegisters, "run-of-registers", "a consistent bucket takes runs", "seeds")
-RINGKV_PLANT(kRunWithoutFeature, "run-without-feature", "a member of an older release is sent runs", "seeds")
+RINGKV_PLANT(kRunPassesPending, "run-passes-pending", "a run reads a key whose newest record isn't committed",
+             "replication:ReplicaRuns.AKeyWithAStagedRecordIsNotRead")
+RINGKV_PLANT(kRunTrustsAnyLeaf, "run-trusts-any-leaf", "a run takes every key for absent",
+             "replication:ReplicaRuns.ReplaceWhatTheDiskHolds")
+RINGKV_PLANT(kRunCountsKeys, "run-counts-keys", "a run takes a leaf with only tombstones for empty",
+             "replication:ReplicaRuns.ALeafWithOnlyATombstoneIsNotEmpty "
+             "replication:ReplicaRuns.AContextWithoutVersionsIsRead")
+RINGKV_PLANT(kRunReadsUnlatched, "run-reads-unlatched", "a key may change while a run reads it",
+             "replication:ReplicaRuns.AChangeWaitsWhileItsKeyIsRead")
+RINGKV_PLANT(kRunUnreadIsAbsent, "run-unread-is-absent", "the keys that a run's job has not read are absent",
+             "replication:ReplicaRuns.AKeyThatTheJobHasNotReadIsReadSingly")
+RINGKV_PLANT(kRunCountsAnyCopy, "run-counts-any-copy", "a copy counts although it leaves an old version",
+             "replication:ReplicaRuns.ACopyThatLeavesAVersionIsMergedButRefused")
+RINGKV_PLANT(kRunCountsIncomplete, "run-counts-incomplete", "an incomplete owner stamps a run, or counts for it",
+             "replication:ReplicaRuns.AnIncompleteOwnerNeitherStampsNorCounts")
+RINGKV_PLANT(kRunNeedsOnlyW, "run-needs-only-w", "a run needs w copies although r is larger",
+             "simulation:BulkImports.NeedAsManyCopiesAsARead")
+RINGKV_PLANT(kRunAckedEarly, "run-acked-early", "a run's copy is acknowledged before its last key is merged",
+             "replication:ReplicaRuns.ACopyIsAcknowledgedAfterTheSyncOfItsLastKey")
+RINGKV_PLANT(kRunOfTwoPartitions, "run-of-two-partitions", "a run may have keys of other partitions",
+             "simulation:BulkImports.WithAKeyOfAnotherPartitionWriteNothing")
+RINGKV_PLANT(kRunRefusedAfterStamp, "run-refused-after-stamp", "a run is refused although it has stamped keys",
+             "replication:ReplicaRuns.AFailureAfterTheFirstStampIsAnUnknownOutcome")
+RINGKV_PLANT(kRunOfRegisters, "run-of-registers", "a consistent bucket takes runs",
+             "simulation:BulkImports.AreRefusedByAConsistentBucket")
+RINGKV_PLANT(kRunWithoutFeature, "run-without-feature", "a member of an older release is sent runs",
+             "simulation:BulkImports.AreForbiddenWhileAMemberLacksTheFeature "
+             "simulation:BulkImports.AreNotSentAgainToAnOwnerThatComesBackWithoutTheFeature")
 
 // Restores
 RINGKV_PLANT(kRunOverwritesPresent, "run-overwrites-present", "the mode missing sends its runs without an export",

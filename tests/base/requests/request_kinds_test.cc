@@ -26,6 +26,7 @@ TEST(RequestKinds, EachHasANameOfItsOwnAndAnAdministratorMayAskForAll) {
   // A ClientPut has the name of its kind of write.
   EXPECT_EQ(names.erase("delete"), 1U);
   EXPECT_EQ(names.erase("import"), 1U);
+  EXPECT_EQ(names.erase("bulk-import"), 1U);
   EXPECT_EQ(names.erase("update"), 1U);
   EXPECT_EQ(names.erase("tasks-resume"), 1U);  // a ClientPauseTasks that ends the pause
   EXPECT_EQ(names.size(), kBodyKinds<ClientRequest::Body>);

@@ -60,7 +60,8 @@ inline std::vector<PeerState> sample_states() {
        .given_up = {{0xA1}, {~0ULL}},
        .forgetful = true,
        .release = "0.1.0+abc",
-       .hint_waits = {{{0xA1}, 1500}}},
+       .hint_waits = {{{0xA1}, 1500}},
+       .is_idle = true},
       {}};
 }
 
