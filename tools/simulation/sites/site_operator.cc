@@ -139,10 +139,16 @@ void SiteOperator::remove_site(SimulatedNode& at, const RingDescription& ring) {
   carry_out(at, ring, steps);
 }
 
+// A joiner that was refused at its last start stays away, so the operator declares it lost too.
 void SiteOperator::force(SimulatedNode& at, const RingDescription& ring) {
   ClientForceRing request{.apply = true};
   for (const Member& member : ring.members) {
-    if (member.site == layout_.fated_site) request.lost.push_back(member.name);
+    const bool is_refused_joiner =
+        member.status == MemberStatus::kJoining &&
+        std::any_of(nodes_.begin(), nodes_.end(), [&](const SimulatedNode* node) {
+          return node->name() == member.name && node->was_refused() && !node->running();
+        });
+    if (member.site == layout_.fated_site || is_refused_joiner) request.lost.push_back(member.name);
   }
   at.ask(request, "forces a ring", [this](const Status& status) {
     plan_suffices_ = status.message().find("without force") != std::string::npos;
