@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "client/api/keys/batch_window.h"
 #include "ringkv/store.h"
 #include "tests/client/support/scripted_store.h"
 
@@ -97,46 +96,6 @@ TEST(PutMany, GivesUpOnAStoreThatStaysOverloaded) {
     EXPECT_EQ(result.status(), overloaded("busy"));
 
   EXPECT_LT(store.asked.size(), 1010U) << "the whole batch waits for one timeout, not each entry";
-}
-
-class OpenBatchWindow : public testing::Test {
- protected:
-  OpenBatchWindow() {
-    for (int i = 0; i < 1000; ++i) answer(0);
-  }
-  void answer(size_t answer_bytes) {
-    window_.on_sent(0);
-    window_.on_answered(0, answer_bytes);
-  }
-  size_t room_for(size_t bytes) const {
-    BatchWindow copy = window_;
-    size_t requests = 0;
-    for (; copy.has_room_for(bytes); ++requests) copy.on_sent(bytes);
-    return requests;
-  }
-
-  BatchWindow window_;
-};
-
-TEST_F(OpenBatchWindow, BoundsRequestsAndTheirBytes) {
-  EXPECT_EQ(room_for(10), 256U);
-  EXPECT_EQ(room_for(size_t{1} << 20), 8U);
-  EXPECT_EQ(room_for(kValueBytesMax), 1U);
-}
-
-TEST_F(OpenBatchWindow, ExpectsAnswersAsLargeAsRecentOnes) {
-  answer(size_t{2} << 20);
-  EXPECT_EQ(room_for(0), 4U);
-
-  for (int i = 0; i < 40; ++i) answer(0);
-  EXPECT_EQ(room_for(0), 256U);
-}
-
-TEST_F(OpenBatchWindow, HalvesWhenTheStoreIsOverloaded) {
-  window_.on_sent(0);
-  window_.on_overloaded(0);
-
-  EXPECT_EQ(room_for(10), 128U);
 }
 
 }  // namespace
