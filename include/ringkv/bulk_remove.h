@@ -1,8 +1,8 @@
 // Deletes many keys through any Store. To remove a whole bucket, Admin::drop_bucket is faster and atomic.
 //
 // Each key gets an ordinary delete, so these calls are not atomic: after a failure some keys are gone and
-// others are not. They keep up to 256 deletes under way, and try a delete up to five times while the cluster
-// can't take it. They go on for longer while an overloaded cluster still takes some of the deletes. They
+// others are not. They keep up to 256 deletes under way. A delete that the cluster can't take is repeated for
+// twice the timeout. They go on for longer while an overloaded cluster still takes some of the deletes. They
 // wait, so they must not be called from a store's callback.
 #pragma once
 

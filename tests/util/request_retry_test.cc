@@ -25,6 +25,8 @@ TEST(RequestRetry, RepeatsNeitherASuccessNorARefusal) {
 
   EXPECT_FALSE(retry.after(Status(), kFirstFailure).has_value());
   EXPECT_FALSE(retry.after(forbidden("no role"), kFirstFailure).has_value());
+  for (const StatusReason reason : {StatusReason::kStoreClosed, StatusReason::kCutLost})
+    EXPECT_FALSE(retry.after(unavailable("gone").with_reason(reason), kFirstFailure).has_value());
 }
 
 TEST(RequestRetry, PausesLongerAndLongerForTwoTimeoutsOrTwelveIfOverloaded) {

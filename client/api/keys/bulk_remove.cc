@@ -2,74 +2,20 @@
 
 #include <algorithm>
 #include <cmath>
-#include <future>
-#include <memory>
-#include <span>
-#include <thread>
 #include <utility>
 
 #include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "client/api/calls/own_thread.h"
+#include "util/bulk_window.h"
 
 namespace ringkv {
 namespace {
 
-constexpr size_t kRemovesAtOnce = 256;
-constexpr int kRemoveTriesMax = 5;
-constexpr std::chrono::milliseconds kRemoveRetryPause{200};
-
-bool is_worth_another_try(const Status& status) {
-  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
-         status.code() == StatusCode::kStaleEpoch || status.code() == StatusCode::kUnknownOutcome;
-}
-
 struct Removal {
-  const std::string* key = nullptr;
-  Status failure = {};          // of the last try
+  std::string_view key;
   bool may_be_applied = false;  // by any try
 };
-
-// Tries each removal once, all at the same time, and keeps those that failed.
-void try_removals(Store& store, const PutOptions& options, std::vector<Removal>& removals) {
-  std::vector<std::future<Status>> answers;
-  for (const Removal& removal : removals) {
-    auto answer = std::make_shared<std::promise<Status>>();
-    answers.push_back(answer->get_future());
-    store.remove(*removal.key, options,
-                 [answer](const Result<PutReceipt>& receipt) { answer->set_value(receipt.status()); });
-  }
-  for (size_t i = 0; i < removals.size(); ++i) {
-    removals[i].failure = answers[i].get();
-    removals[i].may_be_applied |= removals[i].failure.code() == StatusCode::kUnknownOutcome;
-  }
-  std::erase_if(removals, [](const Removal& removal) {
-    return removal.failure.ok() || removal.failure.code() == StatusCode::kNotFound;
-  });
-}
-
-Status remove_together(Store& store, std::span<const std::string> keys, const PutOptions& options) {
-  std::vector<Removal> removals;
-  for (const std::string& key : keys) removals.push_back({.key = &key});
-  const auto is_final = [](const Removal& removal) { return !is_worth_another_try(removal.failure); };
-  const auto met_overload = [](const Removal& removal) {
-    return removal.failure.code() == StatusCode::kOverloaded;
-  };
-  for (int tries = 1;; ++tries) {
-    const size_t tried = removals.size();
-    try_removals(store, options, removals);
-    if (removals.empty()) return {};
-    // An overloaded cluster that still takes some of the deletes only slows the others down.
-    if (removals.size() < tried && std::any_of(removals.begin(), removals.end(), met_overload)) tries = 1;
-    if (tries == kRemoveTriesMax || std::any_of(removals.begin(), removals.end(), is_final)) break;
-    std::this_thread::sleep_for(kRemoveRetryPause * tries);
-  }
-  const auto refused = std::find_if(removals.begin(), removals.end(), is_final);
-  const Status& failure = (refused != removals.end() ? *refused : removals.front()).failure;
-  const bool is_unknown = std::any_of(removals.begin(), removals.end(),
-                                      [](const Removal& removal) { return removal.may_be_applied; });
-  return is_unknown ? unknown_outcome(failure.message()) : failure;
-}
 
 // A cursor is a storage key in base64: the token, the bucket's stored name, a zero byte and the key. All keys
 // of a group have the same token, so it says nothing about the progress there.
@@ -95,11 +41,29 @@ Status remove_keys(Store& store, const std::vector<std::string>& keys, const Rem
                                .primary = options.primary,
                                .timeout = options.timeout,
                                .scope = options.scope};
-  for (size_t first = 0; first < keys.size(); first += kRemovesAtOnce) {
-    const auto some = std::span(keys).subspan(first, std::min(kRemovesAtOnce, keys.size() - first));
-    if (Status status = remove_together(store, some, put_options); !status.ok()) return status;
+  Status failure;
+  bool is_unknown = false;
+  const auto send = [&](const Removal& removal, Store::Callback<PutReceipt> reply) {
+    store.remove(removal.key, put_options, std::move(reply));
+  };
+  const auto on_answer = [&](Removal& removal, const Result<PutReceipt>& answer, bool may_repeat) {
+    const Status& status = answer.status();
+    if (status.ok() || status.code() == StatusCode::kNotFound) return BulkStep::kDone;
+    removal.may_be_applied |= status.code() == StatusCode::kUnknownOutcome;
+    if (may_repeat && failure.ok()) return BulkStep::kRepeat;
+    is_unknown |= removal.may_be_applied;
+    if (failure.ok()) failure = status;
+    return BulkStep::kDone;
+  };
+
+  BulkWindow<Removal, PutReceipt> window(BulkLimits(), RetryRule::for_timeout(options.timeout), send,
+                                         on_answer);
+  for (size_t i = 0; i < keys.size() && failure.ok(); ++i) {
+    window.add({keys[i]}, {.bytes = keys[i].size()});
+    window.wait_for_room();
   }
-  return {};
+  window.drain();
+  return is_unknown ? unknown_outcome(failure.message()) : failure;
 }
 
 Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,

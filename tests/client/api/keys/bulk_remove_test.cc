@@ -96,6 +96,12 @@ TEST(RemoveKeys, GoesOnWhileAnOverloadedClusterTakesOneDeleteInEachTry) {
   EXPECT_TRUE(store.keys.empty());
 }
 
+TEST(RemoveKeys, DoesNotWaitForAStoreThatIsClosed) {
+  KeySetStore store;
+  store.failures["b"] = {unavailable("closed").with_reason(StatusReason::kStoreClosed)};
+  EXPECT_EQ(remove_keys(store, {"b"}), unavailable("closed"));
+}
+
 TEST(RemoveKeys, DoesNotHideAnUnknownOutcomeBehindALaterRefusal) {
   KeySetStore store;
   store.failures["b"] = {unknown_outcome("timed out"), forbidden("no")};
