@@ -65,12 +65,10 @@ std::vector<std::string> ClusterSurvey::degradations() const {
 }
 
 Result<Survey> survey_any_member(Store& store, const BackupOptions& options) {
-  const auto start = std::chrono::steady_clock::now();
+  RequestRetry retry(retry_rule_of(options));
   while (true) {
     Result<Survey> survey = WholeKeys(store).survey(survey_request(options, ""));
-    if (survey.ok() ||
-        std::chrono::steady_clock::now() - start >= patience_with(survey.status(), options.timeout))
-      return survey;
+    if (!retry.after(survey.status(), std::chrono::steady_clock::now())) return survey;
     if (!pause_survey(options, "waiting for the cluster")) return stopped_by_caller();
   }
 }

@@ -4,7 +4,7 @@
 
 #include "base/plants.h"
 #include "client/api/calls/reply_result.h"
-#include "client/backup/page_reader.h"
+#include "util/request_retry.h"
 
 namespace ringkv::backup {
 
@@ -22,7 +22,7 @@ Result<CutReport> cut_report_from(ClientReply reply) {
 
 bool wants_another_cut(const Result<CutReport>& report, int tries) {
   if (tries >= kCutTriesMax) return false;
-  if (!report.ok()) return patience_with(report.status(), kCutTryPause).count() > 0;
+  if (!report.ok()) return is_temporary(report.status());
   const auto awaits_hints = [](const SurveyedMember& member) { return member.up && member.hints_for > 0; };
   return report->late_members > 0 || std::ranges::any_of(report->survey.members, awaits_hints);
 }

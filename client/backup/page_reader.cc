@@ -12,8 +12,6 @@ constexpr size_t kExportedPartOverhead = 48;
 // A node serves no client while it builds a page, so pages are small.
 constexpr size_t kBackupPageBytes = size_t{64} << 10;
 constexpr size_t kBackupPageKeysMax = 128;
-constexpr std::chrono::milliseconds kPageRetryPauseMin{20};
-constexpr std::chrono::milliseconds kPageRetryPauseMax{1000};
 // Time without reading earns the right to read faster, but only for this long.
 constexpr std::chrono::milliseconds kRateCreditMax{100};
 // A cut counts as lost if it stays unavailable for this long after a first failure.
@@ -32,20 +30,6 @@ size_t bytes_of(const ExportedKey& exported) {
 uint32_t page_keys_after(size_t keys, size_t bytes, size_t page_bytes_max) {
   const size_t fitting = std::min(kBackupPageBytes, page_bytes_max) * keys / bytes;
   return static_cast<uint32_t>(std::clamp<size_t>(fitting, 1, kBackupPageKeysMax));
-}
-
-std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout) {
-  timeout = std::min<std::chrono::milliseconds>(timeout, std::chrono::hours(1));
-  switch (failure.code()) {
-    case StatusCode::kOverloaded:
-      return 12 * timeout;
-    case StatusCode::kUnavailable:
-    case StatusCode::kUnknownOutcome:
-    case StatusCode::kStaleEpoch:
-      return 3 * timeout;
-    default:
-      return std::chrono::milliseconds(0);
-  }
 }
 
 Status refuse_degraded(const std::string& reason) {
@@ -82,16 +66,16 @@ Result<SelectedPage> PageReader::read_once(const ExportOptions& request, const S
 
 Result<SelectedPage> PageReader::read_patiently(const ExportOptions& request,
                                                 const SharedSelection& selection) {
-  const Clock::time_point start = Clock::now();
+  RequestRetry retry(retry_rule_of(options_));
   Clock::time_point cut_deadline = Clock::time_point::max();
-  for (auto pause = kPageRetryPauseMin;; pause = std::min(2 * pause, kPageRetryPauseMax)) {
+  while (true) {
     if (Status status = check(); !status.ok()) return status;
     Result<SelectedPage> page = read_once(request, selection);
     if (page.ok()) return page;
     if (request.cut.number != 0 && page.status().code() != StatusCode::kOverloaded)
       cut_deadline = std::min(cut_deadline, Clock::now() + kCutUnavailableMax);
-    if (page.status().reason() == StatusReason::kCutLost || Clock::now() >= cut_deadline ||
-        Clock::now() - start >= patience_with(page.status(), options_.timeout)) {
+    const auto next_try = retry.after(page.status(), Clock::now());
+    if (!next_try || Clock::now() >= cut_deadline) {
       std::string bucket =
           request.bucket.empty() ? "the default bucket" : cat("the bucket ", display_key(request.bucket));
       if (selection && selection->all_buckets) bucket = "the buckets";
@@ -101,7 +85,7 @@ Result<SelectedPage> PageReader::read_patiently(const ExportOptions& request,
       return Status(keeps_code ? page.status().code() : StatusCode::kUnavailable,
                     cat("can't read ", bucket, ": ", page.status().message()));
     }
-    pause_until(Clock::now() + pause);
+    pause_until(*next_try);
   }
 }
 

@@ -13,6 +13,7 @@
 #include "client/backup/moment.h"
 #include "ringkv/backup.h"
 #include "ringkv/cut.h"
+#include "util/request_retry.h"
 
 namespace ringkv::backup {
 
@@ -23,8 +24,10 @@ size_t bytes_of(const ExportedKey& exported);
 uint32_t page_keys_after(size_t keys, size_t bytes, size_t page_bytes_max = SIZE_MAX);
 inline constexpr uint32_t kFirstPageKeys = 32;
 
-// How long a request that keeps failing with this status is repeated. It is 0 if that can't help.
-std::chrono::milliseconds patience_with(const Status& failure, std::chrono::milliseconds timeout);
+// The rule for all requests of a backup.
+inline RetryRule retry_rule_of(const BackupOptions& options) {
+  return RetryRule::for_timeout(options.timeout, /*timeouts=*/3);
+}
 
 // What a strict backup fails with.
 Status refuse_degraded(const std::string& reason);

@@ -15,6 +15,7 @@
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
+#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -62,9 +63,12 @@ class DumpPages {
 
   // `after` is empty at first, and then that of the last page. The next page is fetched ahead.
   Result<ExportPage> page_after(const std::string& after) {
+    const RetryRule rule = RetryRule::for_timeout(scan_.timeout);
     if (!scans_) {
-      if (!next_page_.valid()) ask_for_page(after);
-      Result<ExportPage> page = next_page_.get();
+      Result<ExportPage> page = with_retries(rule, [&] {
+        if (!next_page_.valid()) ask_for_page(after);
+        return next_page_.get();
+      });
       if (page.ok() && !page->after.empty()) ask_for_page(page->after);
       if (page.ok() && degraded_.empty()) degraded_ = page->degraded;
       // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
@@ -72,7 +76,7 @@ class DumpPages {
       scans_ = true;
     }
     scan_.after = after;
-    Result<ScanPage> scanned = store_.scan(scan_);
+    Result<ScanPage> scanned = with_retries(rule, [this] { return store_.scan(scan_); });
     if (!scanned.ok()) return scanned.status();
     ExportPage page;
     page.after = scanned->after;
