@@ -69,9 +69,13 @@ class BulkWindow {
   void add(Job job, BulkWeight weight, std::optional<std::string> order_key = std::nullopt);
   void set_keys_max(uint64_t keys_max) { limits_.keys_max = keys_max; }
 
-  // These three send requests and handle answers. Send and OnAnswer must not call them.
+  // These send requests and handle answers. Send and OnAnswer must not call them.
   void wait_for_room() {
     work_while([this] { return !ready_.empty() || is_full(); });
+  }
+  // Waits until no job waits for its key. Such a job would otherwise wait until the next call.
+  void wait_for_followers() {
+    work_while([this] { return held_.jobs > in_flight_.jobs + ready_.size() + paused_.size(); });
   }
   void wait_until(TimePoint time) {
     work_while([time] { return Clock::now() < time; }, time);

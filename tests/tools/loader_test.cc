@@ -66,7 +66,12 @@ class LoaderTest : public testing::Test {
         }) {}
 
   static LoaderLimits limits() {
-    return {.entries_max = 4, .bytes_max = 1000, .tries_max = 3, .retry_after = std::chrono::milliseconds(0)};
+    LoaderLimits limits = LoaderLimits::for_timeout(std::chrono::milliseconds(0));
+    limits.window = {.keys_max = 4, .bytes_max = 1000};
+    limits.rows_ahead_max = 50;
+    limits.retries.overload_patience = std::chrono::hours(1);
+    limits.retries.pause_min = limits.retries.pause_max = std::chrono::milliseconds(0);
+    return limits;
   }
   Status add(uint64_t line, const std::string& key, std::vector<std::string> values = {"v"}) {
     return loader_.add({.line = line, .checksum = line * 10}, {key, std::move(values)});
@@ -120,7 +125,30 @@ TEST_F(LoaderTest, ALineCountsOnlyWhenAllBeforeItDo) {
   EXPECT_EQ(loader_.acknowledged().line, 0U);
 
   store_.release();
-  EXPECT_EQ(loader_.acknowledged().line, 3U);
+  loader_.skip({.line = 4, .checksum = 40});
+  EXPECT_EQ(loader_.acknowledged().line, 4U);
+}
+
+TEST_F(LoaderTest, RemembersFewSkippedLinesBehindAnEntryThatIsRepeated) {
+  store_.answer = [this](const ClientPut&) {
+    return store_.puts.size() < 1000 ? overloaded("busy") : Status();
+  };
+  ASSERT_TRUE(add(1, "slow").ok());
+
+  for (uint64_t line = 2; line <= 51; ++line) loader_.skip({.line = line});
+
+  EXPECT_EQ(loader_.acknowledged().line, 51U);
+}
+
+TEST_F(LoaderTest, RemembersFewEntriesBehindOneThatIsRepeated) {
+  store_.answer = [this](const ClientPut& put) {
+    return put.key == "slow" && store_.puts.size() < 1000 ? overloaded("busy") : Status();
+  };
+  ASSERT_TRUE(add(1, "slow").ok());
+
+  for (uint64_t line = 2; line <= 51; ++line) ASSERT_TRUE(add(line, std::to_string(line)).ok());
+
+  EXPECT_GE(loader_.acknowledged().line, 50U);
 }
 
 TEST_F(LoaderTest, AnEntryThatCannotBeStoredIsNamedAndPassed) {
@@ -138,30 +166,39 @@ TEST_F(LoaderTest, AnEntryThatCannotBeStoredIsNamedAndPassed) {
   EXPECT_EQ(loader_.acknowledged().line, 3U);
 }
 
-TEST_F(LoaderTest, OverloadEndsALoadOnlyIfNothingElseIsStored) {
-  store_.answer = [](const ClientPut& put) { return put.key == "unlucky" ? overloaded("busy") : Status(); };
+TEST_F(LoaderTest, OverloadEndsALoadOnceThePatienceIsOver) {
+  store_.answer = [](const ClientPut&) { return overloaded("busy"); };
+  Loader impatient(store_, {}, LoaderLimits::for_timeout(std::chrono::milliseconds(0)), nullptr);
+
+  (void)impatient.add({.line = 1}, {"unlucky", {"v"}});
+
+  EXPECT_EQ(impatient.finish(), overloaded("line 1: busy"));
+}
+
+TEST_F(LoaderTest, AnOverloadedEntryDoesNotHoldUpTheOthers) {
+  store_.answer = [this](const ClientPut& put) {
+    return put.key == "unlucky" && loader_.stored() < 19 ? overloaded("busy") : Status();
+  };
 
   ASSERT_EQ(add(1, "unlucky"), Status());
   for (uint64_t line = 2; line <= 20; ++line) ASSERT_EQ(add(line, std::to_string(line)), Status());
 
-  EXPECT_EQ(loader_.finish(), overloaded("line 1: busy"));
-  EXPECT_EQ(loader_.stored(), 19U);
+  EXPECT_EQ(loader_.finish(), Status());
+  EXPECT_EQ(loader_.stored(), 20U);
 }
 
 // Short members take far more memory than their names have bytes.
-TEST_F(LoaderTest, ASetOfManyShortMembersWaitsForRoom) {
+TEST_F(LoaderTest, ASetOfManyShortMembersFillsTheWindow) {
   LoadEntry set{"set", {""}};
   set.type = ValueType::kSet;
   for (char name = 'a'; name <= 'z'; ++name) set.entries.push_back({std::string(1, name), ""});
   ASSERT_TRUE(loader_.add({.line = 1}, set).ok());  // The first import always goes alone.
-  int failures = 2;
+  int failures = 10;
   store_.answer = [&failures](const ClientPut&) { return failures-- > 0 ? overloaded("busy") : Status(); };
 
-  ASSERT_TRUE(add(2, "retried").ok());
-  ASSERT_TRUE(loader_.add({.line = 3}, set).ok());
-  ASSERT_TRUE(loader_.finish().ok());
+  ASSERT_TRUE(loader_.add({.line = 2}, set).ok());
 
-  EXPECT_EQ(store_.puts.back().key, "set");
+  EXPECT_EQ(loader_.stored(), 2U) << "add() must not return while the set is held";
 }
 
 TEST_F(LoaderTest, TriesAgainWhenNothingWasWritten) {
@@ -196,7 +233,7 @@ TEST_F(LoaderTest, PutsAnewWhatStaysUnknownAndNeverSaysThatItWasNotStored) {
   };
   ASSERT_TRUE(add(1, "a").ok());
   EXPECT_EQ(loader_.finish().code(), StatusCode::kUnknownOutcome);
-  ASSERT_EQ(store_.puts.size(), 6U);
+  ASSERT_EQ(store_.puts.size(), 5U);
   EXPECT_TRUE(store_.puts[3].operation);
   EXPECT_FALSE(store_.puts[4].operation);
 }
@@ -225,6 +262,17 @@ TEST_F(LoaderTest, StopsAtAFailureThatStaysAndKnowsTheLastWholeLine) {
   EXPECT_NE(status.message().find("line 2"), std::string::npos) << status.message();
   EXPECT_EQ(loader_.acknowledged().line, 1U);
   EXPECT_FALSE(add(4, "d").ok());
+}
+
+// The earlier write may still be applied, and would then replace the later one.
+TEST_F(LoaderTest, SendsNoLaterEntryOfAKeyThatHasFailed) {
+  store_.answer = [](const ClientPut&) { return unknown_outcome("timed out"); };
+
+  ASSERT_TRUE(add(1, "a", {"first"}).ok());
+  EXPECT_EQ(add(2, "a", {"second"}), unknown_outcome("line 1: timed out"));
+
+  EXPECT_EQ(loader_.finish(), unknown_outcome("line 1: timed out"));
+  EXPECT_EQ(std::get<PutValue>(store_.puts.back().change).bytes, "first");
 }
 
 // Otherwise the earlier one could arrive last, and win.

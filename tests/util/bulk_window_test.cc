@@ -139,6 +139,16 @@ TEST_F(BulkWindowTest, KeepsTheOrderOfAKeyThroughARepeatWithoutHoldingUpOtherKey
   EXPECT_EQ(sent_at_, expected);
 }
 
+TEST_F(BulkWindowTest, CanWaitUntilTheLastJobOfAKeyIsSent) {
+  add("a1", {}, "a");
+  add("a2", {}, "a");
+
+  window_.wait_for_followers();
+
+  EXPECT_EQ(sent_at_["a2"], Times{10});
+  EXPECT_FALSE(results_.contains("a2"));
+}
+
 TEST_F(BulkWindowTest, CountsPausedJobsAgainstItsLimits) {
   store_ = [](const std::string&) { return now_ms() == 0 ? unavailable("down") : Status(); };
 

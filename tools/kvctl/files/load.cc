@@ -12,6 +12,7 @@
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/verbs.h"
+#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -26,7 +27,7 @@ class Load {
         keeps_progress_(verb.file != "-"),
         kept_(verb.file, session.target().bucket, std::move(members)),
         loader_(
-            session.store(), session.put_options(), {},
+            session.store(), session.put_options(), LoaderLimits::for_timeout(session.target().timeout),
             [this](const Position& position, const std::string& text, const Status& why) {
               refuse(position, text, why);
             },
@@ -155,7 +156,7 @@ class Load {
   uint64_t stop_row_ = 0;             // the bad row that ends a load with --stop-on-error
   std::set<uint64_t> refused_ahead_;  // rows that a resumed load would meet again
   std::chrono::steady_clock::time_point kept_at_ = std::chrono::steady_clock::now();
-  Loader loader_;  // Its destructor may call refuse(), so it is the last field.
+  Loader loader_;
 };
 
 void show_entry(const LoadEntry& entry) {
@@ -230,7 +231,7 @@ int run(Session& session, const LoadVerb& verb) {
   const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
   if (!input.ok()) return fail(input.status());
   // Any other error comes from a release that has neither surveys nor indexes.
-  if (const Status checks = check_indexes(session, **input); may_pass(checks))
+  if (const Status checks = check_indexes(session, **input); is_temporary(checks))
     (*input)->say(unchecked_note(checks));
   return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }

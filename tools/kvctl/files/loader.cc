@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <thread>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -10,6 +10,9 @@
 
 namespace ringkv::tools {
 namespace {
+
+constexpr uint64_t kLoadBytesHeldMax = uint64_t{64} << 20;
+constexpr int kRepetitionsMax = 3;  // of a put with an unknown outcome, under its operation id
 
 // The entry itself is at fault: no other try and no other node will take it.
 bool is_refusal(const Status& status) {
@@ -53,188 +56,119 @@ std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t v
 
 }  // namespace
 
-bool may_pass(const Status& status) {
-  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
-         status.code() == StatusCode::kUnknownOutcome || status.code() == StatusCode::kStaleEpoch;
+LoaderLimits LoaderLimits::for_timeout(std::chrono::milliseconds timeout) {
+  LoaderLimits limits{{.bytes_max = kLoadBytesHeldMax}, RetryRule::for_timeout(timeout)};
+  limits.retries.tries_min = kRepetitionsMax + 2;  // The put, its repetitions, and one new put.
+  return limits;
 }
 
-Loader::Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused, SurveyedClock clock)
+Loader::Loader(Store& store, PutOptions options, const LoaderLimits& limits, Refused refused,
+               SurveyedClock clock)
     : store_(store),
-      whole_keys_(store),
       options_(std::move(options)),
-      limits_(limits),
+      rows_ahead_max_(limits.rows_ahead_max),
       refused_(std::move(refused)),
-      clock_(clock) {}
-
-// Callbacks hold `this`: none may be left.
-Loader::~Loader() { (void)finish(); }
-
-template <class Condition>
-void Loader::wait_until(std::unique_lock<std::mutex>& lock, Condition condition) {
-  run_errands(lock);
-  while (!condition()) {
-    changed_.wait(lock, [&] { return condition() || !retries_.empty() || !refusals_.empty(); });
-    run_errands(lock);
-  }
-}
-
-void Loader::run_errands(std::unique_lock<std::mutex>& lock) {
-  while (!refusals_.empty()) {
-    const auto [job, why] = std::move(refusals_.front());
-    refusals_.pop_front();
-    lock.unlock();
-    refused_(job->position, job->text, why);
-    lock.lock();
-    settle(job->position);
-  }
-  if (retries_.empty()) return;
-  lock.unlock();
-  std::this_thread::sleep_for(limits_.retry_after);
-  lock.lock();
-  std::deque<JobPointer> due;
-  due.swap(retries_);
-  lock.unlock();
-  for (const JobPointer& job : due) submit(job);
-  lock.lock();
-}
+      clock_(clock),
+      window_(limits.window, limits.retries, std::bind_front(&Loader::send, this),
+              std::bind_front(&Loader::on_answer, this)) {}
 
 Status Loader::add(const Position& position, LoadEntry entry, std::string text) {
-  auto job =
-      std::make_shared<Job>(Job{.position = position, .entry = std::move(entry), .text = std::move(text)});
-  job->bytes = bytes_of(job->entry) + job->text.size();
-  std::unique_lock lock(mutex_);
   lines_.emplace(std::pair(position.line, position.row), std::nullopt);
+  const bool is_import =
+      needs_import(entry) && (imports_ != Imports::kReplaced || entry.type != ValueType::kString);
   // The first import goes alone, because a node of release 0.1.0 closes the connection when it gets one.
-  job->is_import =
-      needs_import(job->entry) && (imports_ != Imports::kReplaced || job->entry.type != ValueType::kString);
-  const bool goes_alone = job->is_import && imports_ == Imports::kUntried;
-  job->tries_imports = goes_alone;
-  wait_until(lock, [&] {
-    if (!failure_.ok() || keys_.empty()) return true;
-    return !goes_alone && keys_.size() < limits_.entries_max && !keys_.contains(job->entry.key) &&
-           bytes_ + job->bytes <= limits_.bytes_max;
-  });
+  const bool goes_alone = is_import && imports_ == Imports::kUntried;
+  if (goes_alone || lines_.size() > rows_ahead_max_) window_.drain();
   if (!failure_.ok()) return failure_;
-  keys_.insert(job->entry.key);
-  bytes_ += job->bytes;
-  lock.unlock();
-  submit(job);
-  if (!goes_alone) return {};
-  lock.lock();
-  wait_until(lock, [&] { return keys_.empty(); });
+
+  const BulkWeight weight{.bytes = bytes_of(entry) + text.size()};
+  std::string key = entry.key;
+  window_.add({position, std::move(entry), std::move(text), is_import}, weight, std::move(key));
+  if (goes_alone) return finish();
+  window_.wait_for_followers();  // The next row of a pipe may be long in coming.
+  window_.wait_for_room();
   return failure_;
 }
 
 void Loader::skip(const Position& position) {
-  const std::lock_guard lock(mutex_);
-  settle(position);
+  window_.wait_for_room();  // This handles the answers that have arrived.
+  if (lines_.size() >= rows_ahead_max_) window_.drain();
+  if (failure_.ok()) settle(position);
+}
+
+Status Loader::finish() {
+  window_.drain();
+  return failure_;
 }
 
 // The first value of a key is a blind put, which replaces what is there; further ones are put beside it.
 // In a consistent bucket each value replaces the one before, and an empty context would demand an absent key.
-void Loader::submit(const JobPointer& job) {
-  if (job->is_import) {
-    return whole_keys_.import_key(
-        whole_key_of(job->entry, clock_.now_ms()),
-        {.bucket = options_.bucket, .w = options_.w, .timeout = options_.timeout},
-        [this, job](const Result<PutReceipt>& receipt) { on_answer(job, receipt.status()); });
+void Loader::send(Job& job, Store::Callback<PutReceipt> reply) {
+  if (!job.is_begun && !failure_.ok()) return reply(unavailable("not sent, because the load has failed"));
+  job.is_begun = true;
+  if (job.is_import) {
+    return WholeKeys(store_).import_key(
+        whole_key_of(job.entry, clock_.now_ms()),
+        {.bucket = options_.bucket, .w = options_.w, .timeout = options_.timeout}, std::move(reply));
   }
   PutOptions options = options_;
-  if (job->next_value > 0 && !job->is_consistent) options.context = Context();
-  options.operation_id = job->operation_id;
-  options.ttl = ttl_of(job->entry, job->next_value, clock_.now_ms());
-  store_.put(job->entry.key, job->entry.values[job->next_value], options,
-             [this, job](const Result<PutReceipt>& receipt) {
-               if (receipt.ok()) job->is_consistent = receipt->revision != 0;
-               on_answer(job, receipt.status());
-             });
+  if (job.next_value > 0 && !job.is_consistent) options.context = Context();
+  options.operation_id = job.operation_id;
+  options.ttl = ttl_of(job.entry, job.next_value, clock_.now_ms());
+  store_.put(job.entry.key, job.entry.values[job.next_value], options, std::move(reply));
+}
+
+BulkStep Loader::on_answer(Job& job, const Result<PutReceipt>& answer, bool may_repeat) {
+  const Status& status = answer.status();
+  note_outcome(job, status);
+  if (may_repeat && failure_.ok()) return BulkStep::kRepeat;
+  if (falls_back_to_puts(job, status)) return BulkStep::kContinue;
+  if (answer.ok() && !job.is_import && ++job.next_value < job.entry.values.size()) {
+    job.is_consistent = answer->revision != 0;
+    return BulkStep::kContinue;
+  }
+  conclude(job, status);
+  return BulkStep::kDone;
+}
+
+// What is unknown is asked for by its name, so as not to be stored twice. Where that doesn't tell (its node
+// is gone and the value isn't in the record, say) it is put anew in the end: the line must be stored.
+void Loader::note_outcome(Job& job, const Status& status) {
+  job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
+  job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
+  job.operation_id = !job.is_import && job.repetitions < kRepetitionsMax ? status.operation_id() : "";
 }
 
 // The first import of a cluster is FORBIDDEN if a member runs release 0.1.0, and UNAVAILABLE if one is
 // down.
 bool Loader::falls_back_to_puts(Job& job, const Status& status) {
-  if (!job.tries_imports) return false;
-  const std::lock_guard lock(mutex_);
+  if (!job.is_import || imports_ != Imports::kUntried) return false;
   if (status.ok()) imports_ = Imports::kWork;
   const bool is_impossible =
-      status.code() == StatusCode::kForbidden ||
-      (status.code() == StatusCode::kUnavailable && job.tries + 1 >= limits_.tries_max);
+      status.code() == StatusCode::kForbidden || status.code() == StatusCode::kUnavailable;
   if (!is_impossible || job.entry.type != ValueType::kString) return false;
   imports_ = Imports::kReplaced;
-  job.is_import = job.tries_imports = false;
-  job.tries = 0;
+  job.is_import = false;
   return true;
 }
 
-// What is unknown is asked for by its name, so as not to be stored twice. Where that doesn't tell (its node
-// is gone and the value isn't in the record, say) it is put anew in the end: the line must be stored.
-void Loader::note_outcome(Job& job, const Status& status) const {
-  job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
-  job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
-  job.operation_id = !job.is_import && job.repetitions < limits_.repetitions_max ? status.operation_id() : "";
-}
-
-// An overloaded cluster that still stores other entries only slows the load down, so its refusal costs no
-// try.
-bool Loader::may_try_again(Job& job, const Status& status) const {
-  if (!may_pass(status) || !failure_.ok()) return false;
-  const bool has_progressed = std::exchange(job.stored_before, stored_) != stored_;
-  if (has_progressed && status.code() == StatusCode::kOverloaded) return true;
-  return !job.operation_id.empty() || ++job.tries < limits_.tries_max;
-}
-
-void Loader::on_answer(const JobPointer& job, const Status& status) {
-  note_outcome(*job, status);
-  if (falls_back_to_puts(*job, status) ||
-      (status.ok() && !job->is_import && ++job->next_value < job->entry.values.size())) {
-    submit(job);
-    return;
+void Loader::conclude(const Job& job, const Status& status) {
+  if (status.ok()) {
+    ++stored_;
+    settle(job.position);
+  } else if (is_refusal(status)) {
+    refused_(job.position, job.text, refusal_of(job.entry, job.next_value, status));
+    settle(job.position);
+  } else if (failure_.ok() || (job.may_be_stored && failure_.code() != StatusCode::kUnknownOutcome)) {
+    // An unknown outcome replaces an earlier failure, whose exit code would say that nothing was written.
+    failure_ = failure_of(job.position.line, job.entry.key, status, job.may_be_stored);
   }
-  const std::lock_guard lock(mutex_);
-  if (may_try_again(*job, status)) {
-    retries_.push_back(job);
-  } else {
-    keys_.erase(job->entry.key);
-    bytes_ -= job->bytes;
-    if (status.ok()) {
-      ++stored_;
-      settle(job->position);
-    } else if (is_refusal(status)) {
-      refusals_.emplace_back(job, refusal_of(job->entry, job->next_value, status));
-    } else if (failure_.ok() || (job->may_be_stored && failure_.code() != StatusCode::kUnknownOutcome)) {
-      // An unknown outcome replaces an earlier failure, whose exit code would say that nothing was written.
-      failure_ = failure_of(job->position.line, job->entry.key, status, job->may_be_stored);
-    }
-  }
-  changed_.notify_all();
 }
 
 void Loader::settle(const Position& position) {
   lines_[{position.line, position.row}] = position;
   for (auto line = lines_.begin(); line != lines_.end() && line->second; line = lines_.erase(line))
     acknowledged_ = *line->second;
-}
-
-Status Loader::finish() {
-  std::unique_lock lock(mutex_);
-  wait_until(lock, [&] { return keys_.empty(); });
-  run_errands(lock);
-  return failure_;
-}
-
-Position Loader::acknowledged() const {
-  const std::lock_guard lock(mutex_);
-  return acknowledged_;
-}
-
-bool Loader::has_replaced_imports() const {
-  const std::lock_guard lock(mutex_);
-  return imports_ == Imports::kReplaced;
-}
-
-uint64_t Loader::stored() const {
-  const std::lock_guard lock(mutex_);
-  return stored_;
 }
 
 }  // namespace ringkv::tools

@@ -5,34 +5,27 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
-#include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <unordered_set>
 #include <utility>
 
 #include "ringkv/store.h"
 #include "ringkv/whole_keys.h"
 #include "tools/formats/row.h"
+#include "util/bulk_window.h"
 
 namespace ringkv::tools {
 
 struct LoaderLimits {
-  size_t entries_max = 256;                 // under way at once
-  uint64_t bytes_max = uint64_t{64} << 20;  // so are their values
-  uint32_t tries_max = 5;        // of one entry that a node couldn't take, or whose outcome is unknown
-  uint32_t repetitions_max = 3;  // of one such try, under its operation id
-  std::chrono::milliseconds retry_after{200};
-};
+  BulkLimits window;
+  RetryRule retries;
+  size_t rows_ahead_max = 100'000;  // that are remembered behind a row that is not done
 
-// Whether a request that has failed in this way may succeed in another try.
-bool may_pass(const Status& status);
+  static LoaderLimits for_timeout(std::chrono::milliseconds timeout);
+};
 
 // One row of the file. A row may have several lines, and a line several rows.
 struct Position {
@@ -44,18 +37,18 @@ struct Position {
   friend bool operator==(const Position&, const Position&) = default;
 };
 
-// add() is called from one thread; acknowledgements arrive on the store's.
+// One thread makes all calls. Answers are handled only within add(), skip() and finish().
 class Loader {
  public:
-  // An entry that can't be stored is told to `refused`, from the thread of add() and finish().
+  // An entry that can't be stored is told to `refused`.
   using Refused = std::function<void(const Position& position, const std::string& text, const Status& why)>;
 
   // `clock` converts between ttls and expiry times.
-  Loader(Store& store, PutOptions options, LoaderLimits limits, Refused refused, SurveyedClock clock = {});
-  ~Loader();
+  Loader(Store& store, PutOptions options, const LoaderLimits& limits, Refused refused,
+         SurveyedClock clock = {});
 
   // Waits while too much is under way, and while an earlier entry of the same key is: the later one must win.
-  // An error ends the load: what is under way is still waited for.
+  // An error ends the load, and finish() then waits for what is under way.
   // `text` is only handed back with a refusal.
   Status add(const Position& position, LoadEntry entry, std::string text = "");
 
@@ -66,9 +59,9 @@ class Loader {
   Status finish();
 
   // All lines up to this one were acknowledged, or refused for good and told.
-  Position acknowledged() const;
-  uint64_t stored() const;
-  bool has_replaced_imports() const;
+  Position acknowledged() const { return acknowledged_; }
+  uint64_t stored() const { return stored_; }
+  bool has_replaced_imports() const { return imports_ == Imports::kReplaced; }
 
  private:
   enum class Imports : uint8_t { kUntried, kWork, kReplaced };
@@ -78,44 +71,30 @@ class Loader {
     LoadEntry entry;
     std::string text;
     bool is_import = false;
-    bool tries_imports = false;  // It is the first import, and nothing else is under way.
+    bool is_begun = false;
     size_t next_value = 0;
-    bool is_consistent = false;  // The receipt of the first value tells it.
-    uint32_t tries = 0;
-    uint64_t stored_before = 0;     // the value of stored_ when this job last failed
+    bool is_consistent = false;     // The receipt of the first value tells it.
     std::string operation_id = {};  // the next put repeats that one
-    uint32_t repetitions = 0;
+    int repetitions = 0;
     bool may_be_stored = false;  // that value, by an earlier try
-    uint64_t bytes = 0;
   };
-  using JobPointer = std::shared_ptr<Job>;
 
-  void submit(const JobPointer& job);
+  void send(Job& job, Store::Callback<PutReceipt> reply);
+  BulkStep on_answer(Job& job, const Result<PutReceipt>& answer, bool may_repeat);
+  static void note_outcome(Job& job, const Status& status);
   bool falls_back_to_puts(Job& job, const Status& status);
-  void note_outcome(Job& job, const Status& status) const;
-  bool may_try_again(Job& job, const Status& status) const;
-  void on_answer(const JobPointer& job, const Status& status);
+  void conclude(const Job& job, const Status& status);
   void settle(const Position& position);
-  // Tells refusals and sends retries off.
-  void run_errands(std::unique_lock<std::mutex>& lock);
-  template <class Condition>
-  void wait_until(std::unique_lock<std::mutex>& lock, Condition condition);
 
   Store& store_;
-  WholeKeys whole_keys_;
   const PutOptions options_;
-  const LoaderLimits limits_;
+  const size_t rows_ahead_max_;
   const Refused refused_;
   const SurveyedClock clock_;
 
-  mutable std::mutex mutex_;  // guards all below
-  std::condition_variable changed_;
-  std::unordered_set<std::string> keys_;  // under way
-  uint64_t bytes_ = 0;
+  BulkWindow<Job, PutReceipt> window_;
   // The rows after acknowledged_, by line and row. Those with a position are done.
   std::map<std::pair<uint64_t, uint64_t>, std::optional<Position>> lines_;
-  std::deque<JobPointer> retries_;
-  std::deque<std::pair<JobPointer, Status>> refusals_;
   Imports imports_ = Imports::kUntried;
   Status failure_;
   Position acknowledged_;

@@ -5,7 +5,6 @@
 #include <csignal>
 #include <functional>
 #include <optional>
-#include <thread>
 
 #include "ringkv/bulk_remove.h"
 #include "ringkv/text.h"
@@ -16,6 +15,7 @@
 #include "tools/kvctl/redis/servers.h"
 #include "tools/kvctl/redis/stored_keys.h"
 #include "tools/kvctl/verbs.h"
+#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -43,15 +43,6 @@ Result<std::vector<std::string>> absent_keys(std::vector<RedisConnection>& conne
     keys = std::move(elsewhere);
   }
   return absent;
-}
-
-Result<ExportPage> export_with_retries(Store& store, const ExportOptions& options) {
-  const LoaderLimits limits;
-  for (uint32_t tries = 1;; ++tries) {
-    Result<ExportPage> page = WholeKeys(store).export_page(options);
-    if (!may_pass(page.status()) || tries == limits.tries_max) return page;
-    std::this_thread::sleep_for(limits.retry_after);
-  }
 }
 
 enum class RedisLoadMode : uint8_t {
@@ -88,7 +79,7 @@ class RedisLoad {
     for (const RedisServer& server : servers_) keys_expected_ += server.keys;
     if (!writes_keys(mode_)) return;
     loader_.emplace(
-        session->store(), session->put_options(), LoaderLimits(),
+        session->store(), session->put_options(), LoaderLimits::for_timeout(session->target().timeout),
         [this](const Position&, const std::string& key, const Status& why) {
           report_.refuse(key, why.message());
         },
@@ -123,7 +114,9 @@ class RedisLoad {
                           .allow_ordered = true};
     uint64_t keys = 0;
     do {
-      const Result<ExportPage> page = export_with_retries(session_->store(), options);
+      const Result<ExportPage> page = with_retries(RetryRule::for_timeout(options.timeout), [&] {
+        return WholeKeys(session_->store()).export_page(options);
+      });
       if (!page.ok()) return page.status();
       if (const Result<bool> more = visit(*page); !more.ok() || !*more) return more.status();
       keys += page->keys.size();
@@ -241,7 +234,7 @@ class RedisLoad {
   RedisReport report_;
   CommandUsage usage_;
   StoredKeys stored_;
-  std::optional<Loader> loader_;  // Its destructor may use the report, so it is the last field.
+  std::optional<Loader> loader_;
 };
 
 }  // namespace
