@@ -63,7 +63,8 @@ class DumpPages {
 
   // `after` is empty at first, and then that of the last page. The next page is fetched ahead.
   Result<ExportPage> page_after(const std::string& after) {
-    const RetryRule rule = RetryRule::for_timeout(scan_.timeout);
+    // Before the first page there is no work to lose, so a cluster that can't be dumped is reported at once.
+    const RetryRule rule = after.empty() ? RetryRule{.tries_min = 1} : RetryRule::for_timeout(scan_.timeout);
     if (!scans_) {
       Result<ExportPage> page = with_retries(rule, [&] {
         if (!next_page_.valid()) ask_for_page(after);
