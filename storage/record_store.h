@@ -196,7 +196,7 @@ class RecordStore {
   // The record takes the place of the one whose head is `before` (the newest). On disk its context may be
   // stripped of what the floor covers.
   void stage(const Place& place, EncodedRecord record, const RecordHead& before);
-  // A record without versions, only a context, is one like others; it has no hash and counts in no leaf.
+  // A record without versions, only a context, is one like others. Its leaf counts it only in the hash.
   void stage(const MetaRecord& record);
   // The record goes: nothing of it is live and its whole context lies under the floor, or there is nothing
   // left of it. `context` is what is remembered of it in erased(), with the dots of `before`.
