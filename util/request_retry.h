@@ -12,7 +12,8 @@ namespace ringkv {
 
 // Whether a request that has failed in this way may succeed in another try.
 inline bool is_temporary(const Status& status) {
-  if (status.reason() == StatusReason::kStoreClosed || status.reason() == StatusReason::kCutLost)
+  if (status.reason() == StatusReason::kStoreClosed || status.reason() == StatusReason::kCutLost ||
+      status.reason() == StatusReason::kRecordTooLarge)
     return false;
   return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||
          status.code() == StatusCode::kStaleEpoch || status.code() == StatusCode::kUnknownOutcome;

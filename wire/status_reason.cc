@@ -13,7 +13,8 @@ constexpr std::array kSentReasons = {
     StatusReason::kOtherSite,       StatusReason::kNodeStopping,  StatusReason::kBucketExists,
     StatusReason::kBucketFull,      StatusReason::kOutOfBounds,   StatusReason::kAtomicUnsupported,
     StatusReason::kAtomicTooLarge,  StatusReason::kCutLost,       StatusReason::kCutsUnsupported,
-    StatusReason::kNoSuchIndex,     StatusReason::kIndexBuilding, StatusReason::kCutBusy};
+    StatusReason::kNoSuchIndex,     StatusReason::kIndexBuilding, StatusReason::kCutBusy,
+    StatusReason::kRecordTooLarge};
 
 StatusReason sent_reason_with_number(uint32_t number) {
   const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {

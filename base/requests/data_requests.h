@@ -82,6 +82,7 @@ struct ClientGet {
   AskedScope scope = {};
   // Only within a node. The get reads this node's copy, which has the caller's own writes whatever their w.
   bool reads_own_copy = false;
+  bool is_of_restore = false;  // The node then doesn't count it as a client's (node/data_plane/idleness.h).
 };
 
 // The part of ExportOptions that a scan doesn't have.

@@ -66,6 +66,7 @@ enum class StatusReason : uint8_t {
   kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
   kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.
   kCutBusy = 27,            // Other clients are taking or keeping moments. Try again in a second.
+  kRecordTooLarge = 28,  // A scan has met a key whose siblings are too large to send. Replace or delete it.
 };
 
 class [[nodiscard]] Status {

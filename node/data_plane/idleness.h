@@ -17,7 +17,9 @@ class Idleness {
  public:
   static constexpr Duration kIdleAfter = std::chrono::seconds(3);
 
-  void on_request(const ClientGet&, Time now) { last_request_at_ = now; }
+  void on_request(const ClientGet& get, Time now) {
+    if (!get.is_of_restore) last_request_at_ = now;
+  }
   // Only a restore ignores the size limits of buckets.
   void on_request(const ClientPut& put, Time now) {
     if (!put.is_run() && !put.ignore_size_limit) last_request_at_ = now;

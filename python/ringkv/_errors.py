@@ -59,6 +59,7 @@ class Reason(enum.Enum):
     INDEX_BUILDING = 25
     NEEDS_PEER_ADDRESS = 26
     CUT_BUSY = 27
+    RECORD_TOO_LARGE = 28
 
 
 class Error(Exception):

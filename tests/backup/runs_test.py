@@ -126,6 +126,18 @@ class Modes(RunCase):
         self.assertTrue(self.values(target) == {**PLAIN, **newer})
         self.assertGreater(bulk_keys(target), 1900)  # Saving the journal can cut off a few keys, which go singly.
 
+    def test_missing_keeps_the_rate(self):
+        with Node() as source:
+            self.ctl(source, "bucket", "create", "old")
+            self.fill(source, PLAIN, "old")
+            self.back_up(source)
+        target = self.enterContext(Node(*FEW_PARTITIONS))
+
+        # At this rate, each of the eight runs takes seven seconds.
+        self.start_slow_restore(target, "--bucket", "old", "--into", "", "--mode", "missing", rate="1KiB").kill()
+
+        self.assertLess(len(self.values(target)), len(PLAIN) // 2)
+
     def test_keys_that_get_other_tokens_go_in_runs_too(self):
         self.back_up_plain_keys()
         target = self.enterContext(Node(*FEW_PARTITIONS))

@@ -31,9 +31,7 @@ class LargeRecords(unittest.TestCase):
             cluster.wait_all_up()
             wait_hints_drained(n1)
 
-            # The dump repeats its request for twice its timeout before it names the key.
-            wait_until(lambda: b"key 'k' holds 96" in n1.kvctl("dump", "--timeout", "30s", timeout=180).stderr,
-                       "n1 to merge it")
+            wait_until(lambda: b"key 'k' holds 96" in n1.kvctl("dump", "--timeout", "30s").stderr, "n1 to merge it")
             n3 = cluster.add(3).start()
             wait_until(lambda: "key 'k' holds 96" in str(n3.json("lag")), "the joiner to name it")
             self.assertEqual(n1.kvctl("put", "k", "small", "--timeout", "30s").returncode, DONE)

@@ -63,6 +63,18 @@ TEST_F(RestoreByRuns, LeavesOutThePresentKeysInModeMissing) {
   EXPECT_EQ(compare_backup(*db_, backups_)->equal, kKeys - kKeys / 4);
 }
 
+// The restore reads these few keys singly, and deletes one.
+TEST_F(RestoreByRuns, DoesNotCountAsAClient) {
+  ASSERT_EQ(db_->put("key:399x", "new", {.bucket = "carts"}).status(), Status());
+  const auto is_idle = [this] { return Admin(*db_).transfers()->cluster_is_idle; };
+  while (!is_idle()) std::this_thread::sleep_for(std::chrono::milliseconds(50));
+
+  EXPECT_EQ(restore_backup(*db_, backups_, {.mode = RestoreMode::kMissing, .prefix = "key:399"}).written, 1U);
+  EXPECT_EQ(restore_backup(*db_, backups_, {.mode = RestoreMode::kExact, .prefix = "key:399"}).deleted, 1U);
+
+  EXPECT_TRUE(is_idle());
+}
+
 // The journal is saved with the first key that comes two seconds after the start.
 TEST_F(RestoreByRuns, RecordsOnlyAnsweredKeysInItsJournal) {
   RestoreOptions options{.progress_directory = folder_ + "/state"};

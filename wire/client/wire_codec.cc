@@ -166,6 +166,7 @@ void fill(const ClientGet& get, wire::ClientRequest& request) {
   message.set_r(get.r);
   message.set_without_values(!get.values);
   if (!get.seen.empty()) message.set_seen(get.seen);
+  message.set_is_of_restore(get.is_of_restore);
   fill_scope(get.scope, message);
 }
 
@@ -175,7 +176,8 @@ ClientGet body_from(const wire::Get& message) {
           .r = message.r(),
           .values = !message.without_values(),
           .seen = message.seen(),
-          .scope = {scope_from(message), message.site()}};
+          .scope = {scope_from(message), message.site()},
+          .is_of_restore = message.is_of_restore()};
 }
 
 void fill_scan(const ClientScan& scan, wire::Scan& message) {

@@ -90,8 +90,12 @@ class RestoreRun {
     if (status.ok() && options_.mode == RestoreMode::kExact && selection_.backups_skipped == 0)
       status = delete_other_keys();
     writer_.drain();
-    if (!report_.failures.empty()) return failure_summary(status);
-    if (status.ok()) journal_.remove();
+    if (!report_.failures.empty()) status = failure_summary(status);
+    if (status.ok()) {
+      journal_.remove();
+    } else {
+      journal_.save();
+    }
     return status;
   }
 

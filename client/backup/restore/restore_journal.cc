@@ -103,8 +103,8 @@ void RestoreJournal::mark_partial(const std::string& bucket, const std::string& 
   if (partial_.insert(journal_tag_of(bucket, key)).second) save();
 }
 
-void RestoreJournal::mark_complete(const std::string& bucket, const std::string& key) {
-  if (!partial_.empty() && partial_.erase(journal_tag_of(bucket, key)) != 0) save();
+void RestoreJournal::note_complete(const std::string& bucket, const std::string& key) {
+  if (!partial_.empty()) partial_.erase(journal_tag_of(bucket, key));
 }
 
 void RestoreJournal::remove() {

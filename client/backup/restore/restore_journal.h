@@ -33,13 +33,14 @@ class RestoreJournal {
   // Whether the key may lack some of its siblings or copies. The next run must not skip such a key.
   bool is_partial(const std::string& bucket, const std::string& key) const;
 
+  // These two take effect with the next save. A failed run may leave thousands of such keys.
   void note_partial(const std::string& bucket, const std::string& key);
+  void note_complete(const std::string& bucket, const std::string& key);
 
   // These save the journal. A restore goes on if that fails, and failure() says why.
   void begin(BucketGenerations buckets);
   void advance(uint64_t keys_done);
   void mark_partial(const std::string& bucket, const std::string& key);
-  void mark_complete(const std::string& bucket, const std::string& key);
   void save();
   void remove();
 

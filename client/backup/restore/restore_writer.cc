@@ -7,6 +7,7 @@
 
 #include "base/requests/run_limits.h"
 #include "base/requests/whole_key_codec.h"
+#include "client/api/calls/reply_result.h"
 #include "client/backup/backup_requests.h"
 #include "client/backup/bucket_walk.h"
 
@@ -51,7 +52,7 @@ RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options, Target
       gatherer_(target.layout, std::bind_front(&RestoreWriter::add_run, this)) {}
 
 void RestoreWriter::add(RestoreAction action, SelectedKey key) {
-  if (Clock::now() < paid_until_) window_.wait_until(paid_until_);
+  wait_for_rate();
   const uint64_t bytes = payload_bytes(key.whole);
   KeyJob job{action, std::move(key), bytes};
   std::string encoded = may_join_run(job) ? encode_run_key(job.key.whole) : "";
@@ -84,24 +85,37 @@ bool RestoreWriter::may_join_run(const KeyJob& job) const {
          !journal_.is_partial(job.key.bucket, job.key.whole.key);
 }
 
-void RestoreWriter::pay_for(KeyJob& job) {
-  if (std::exchange(job.is_paid, true) || options_.bytes_per_second == 0) return;
+// Returns the time that so many bytes take at the rate.
+RestoreWriter::Clock::duration RestoreWriter::cost_of(uint64_t bytes) {
   const bool protects_only_clients =
       options_.bytes_per_second == kRestoreRateDefault && !options_.limit_idle_cluster;
-  if (protects_only_clients && cluster_.is_idle()) return;
-  const std::chrono::duration<double> cost(static_cast<double>(job.bytes) /
+  if (options_.bytes_per_second == 0 || (protects_only_clients && cluster_.is_idle())) return {};
+  const std::chrono::duration<double> cost(static_cast<double>(bytes) /
                                            static_cast<double>(options_.bytes_per_second));
-  paid_until_ =
-      std::max(paid_until_, Clock::now() - kRestoreBurst) + std::chrono::duration_cast<Clock::duration>(cost);
+  return std::chrono::duration_cast<Clock::duration>(cost);
+}
+
+void RestoreWriter::pay_for(KeyJob& job) {
+  if (std::exchange(job.is_paid, true)) return;
+  paid_until_ = std::max(paid_until_, Clock::now() - kRestoreBurst) + cost_of(job.bytes);
+}
+
+// An answer may shorten the wait, because the keys that a run has skipped are refunded.
+void RestoreWriter::wait_for_rate() {
+  while (Clock::now() < paid_until_) window_.wait_until(std::min(paid_until_, Clock::now() + kRestoreBurst));
 }
 
 // The window counts as in an idle cluster, so a run weighs more beside clients.
 void RestoreWriter::add_run(RunJob run) {
   if (run.needs_export() && run.size() < kKeysForExportMin) return queue_singles(run.take_singles());
+  wait_for_rate();
+  if (has_given_up()) return;
+  for (RunJob::Key& key : run.keys()) pay_for(key.job);
   const uint64_t keys = std::max(run.size(), run.bytes() / kBytesOfKeyWeight);
   const uint64_t factor = cluster_.is_idle() ? 1 : kRunKeysWhenIdleMax / kRunKeysBesideClientsMax;
   const BulkWeight weight{.keys = std::max(keys * factor, kRequestWeightMin), .bytes = run.bytes()};
   window_.add(std::move(run), weight);
+  window_.wait_for_room();
 }
 
 void RestoreWriter::queue_singles(std::vector<KeyJob> jobs) {
@@ -112,6 +126,7 @@ void RestoreWriter::queue_singles(std::vector<KeyJob> jobs) {
 void RestoreWriter::send_singles() {
   window_.wait_for_room();
   while (!singles_.empty()) {
+    wait_for_rate();
     if (has_given_up()) return abandon_singles();
     const BulkWeight weight{.keys = kRequestWeightMin, .bytes = singles_.front().bytes};
     window_.add(std::move(singles_.front()), weight);
@@ -125,15 +140,16 @@ void RestoreWriter::abandon_singles() {
   for (const KeyJob& job : std::exchange(singles_, {})) {
     if (job.may_be_applied) journal_.note_partial(job.key.bucket, job.key.whole.key);
   }
-  journal_.save();
 }
 
 void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
   if (job.action == RestoreAction::kWriteIfAbsent || job.action == RestoreAction::kWriteUnlessConfirmed) {
-    store_.get(job.key.whole.key, {.bucket = job.key.bucket, .timeout = options_.timeout},
-               [reply = std::move(reply)](const Result<GetResult>& got) {
-                 reply(got.ok() ? Result(Found{.exists = got->found()}) : got.status());
-               });
+    BackupRequests::send(store_,
+                         ClientGet{.bucket = job.key.bucket, .key = job.key.whole.key, .is_of_restore = true},
+                         options_.timeout, [reply = std::move(reply)](ClientReply answer) {
+                           const Result<GetResult> got = result_from<GetResult>(std::move(answer));
+                           reply(got.ok() ? Result(Found{.exists = got->found()}) : got.status());
+                         });
   } else if (job.action == RestoreAction::kWriteIfDifferent || job.action == RestoreAction::kWriteIfPartial) {
     // A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged
     // write.
@@ -141,12 +157,13 @@ void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
   } else if (options_.dry_run) {
     reply(Found());
   } else if (job.action == RestoreAction::kDelete) {
-    store_.remove(job.key.whole.key,
-                  {.bucket = job.key.bucket,
-                   .durability = Durability::kSynced,
-                   .primary = true,
-                   .timeout = options_.timeout},
-                  after_write(std::move(reply)));
+    send_write({.bucket = job.key.bucket,
+                .key = job.key.whole.key,
+                .change = Delete(),
+                .durability = Durability::kSynced,
+                .primary = true,
+                .ignore_size_limit = true},
+               std::move(reply));
   } else {
     send_import(job, std::move(reply));
   }
@@ -154,8 +171,11 @@ void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
 
 void RestoreWriter::send(RunJob& run, Window::Reply reply) {
   if (run.needs_export()) return send_export(run.next_export(), std::move(reply));
-  for (RunJob::Key& key : run.keys()) pay_for(key.job);
-  BackupRequests::send(store_, run.request(), options_.timeout,
+  send_write(run.request(), std::move(reply));
+}
+
+void RestoreWriter::send_write(ClientPut put, Window::Reply reply) {
+  BackupRequests::send(store_, std::move(put), options_.timeout,
                        [reply = std::move(reply)](const ClientReply& answer) {
                          reply(answer.status.ok() ? Result(Found()) : answer.status);
                        });
@@ -177,13 +197,10 @@ void RestoreWriter::send_import(KeyJob& job, Window::Reply reply) {
   // These modes must not replace a client's key. The condition also protects one that has just been written.
   if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
     import.if_revision = 0;
-  WholeKeys(store_).import_key(job.key.whole, import, after_write(std::move(reply)));
-}
-
-Store::Callback<PutReceipt> RestoreWriter::after_write(Window::Reply reply) {
-  return [reply = std::move(reply)](const Result<PutReceipt>& done) {
-    reply(done.ok() ? Result(Found()) : done.status());
-  };
+  WholeKeys(store_).import_key(job.key.whole, import,
+                               [reply = std::move(reply)](const Result<PutReceipt>& done) {
+                                 reply(done.ok() ? Result(Found()) : done.status());
+                               });
 }
 
 // Repeating an import or a delete gives the same state, so a success settles an earlier unknown outcome.
@@ -197,7 +214,7 @@ BulkStep RestoreWriter::on_answer(KeyJob& job, const Result<Found>& answer, bool
   if (answer.ok() && answer->page) return on_exported(job, *answer->page);
   if (job.action == RestoreAction::kWrite) {
     ++report_.written;
-    journal_.mark_complete(job.key.bucket, job.key.whole.key);
+    journal_.note_complete(job.key.bucket, job.key.whole.key);
     return BulkStep::kDone;
   }
   if (job.action == RestoreAction::kDelete) {
@@ -212,6 +229,7 @@ BulkStep RestoreWriter::on_answer(RunJob& run, const Result<Found>& answer, bool
   if (answer.ok() && answer->page) {
     RunJob::Removed removed = run.on_page(*answer->page);
     report_.skipped += removed.skipped;
+    paid_until_ -= cost_of(removed.skipped_bytes);
     queue_singles(std::move(removed.singles));
     return run.size() == 0 ? BulkStep::kDone : BulkStep::kContinue;
   }

@@ -56,7 +56,9 @@ class RestoreWriter {
 
   bool is_consistent(const KeyJob& job) const { return consistent_buckets_.contains(job.key.bucket); }
   bool may_join_run(const KeyJob& job) const;
+  Clock::duration cost_of(uint64_t bytes);
   void pay_for(KeyJob& job);
+  void wait_for_rate();
   void add_run(RunJob run);
   void queue_singles(std::vector<KeyJob> jobs);
   void send_singles();
@@ -66,7 +68,7 @@ class RestoreWriter {
   void send(RunJob& run, Window::Reply reply);
   void send_export(ExportOptions request, Window::Reply reply);
   void send_import(KeyJob& job, Window::Reply reply);
-  static Store::Callback<PutReceipt> after_write(Window::Reply reply);
+  void send_write(ClientPut put, Window::Reply reply);
 
   BulkStep on_answer(KeyJob& job, const Result<Found>& answer, bool may_repeat);
   BulkStep on_answer(RunJob& run, const Result<Found>& answer, bool may_repeat);

@@ -85,7 +85,9 @@ RunJob::Removed RunJob::on_page(const ExportPage& page) {
       fate = Fate::kSingle;
     if (fate == Fate::kStays) staying.push_back(std::move(key));
     if (fate == Fate::kSingle) removed.singles.push_back(std::move(key.job));
-    if (fate == Fate::kSkipped) ++removed.skipped;
+    if (fate != Fate::kSkipped) continue;
+    ++removed.skipped;
+    removed.skipped_bytes += key.job.bytes;
   }
   keys_ = std::move(staying);
   return removed;

@@ -22,6 +22,7 @@ class RunJob {
   // The keys that a page has taken out of the run.
   struct Removed {
     uint64_t skipped = 0;
+    uint64_t skipped_bytes = 0;
     std::vector<KeyJob> singles = {};
   };
 

@@ -166,12 +166,15 @@ Status ScanRequest::plan(const RingView& view, Partition partition) {
   }
   OwnerFailures failures;
   failures.add(view, owners);
+  StatusReason reason = StatusReason::kNone;
   for (const Failure& failure : failed_) {
     const bool is_owner = std::find(owners.begin(), owners.end(), failure.node) != owners.end();
     if (is_owner && view.is_reachable(failure.node)) failures.add(failure.node, failure.why);
+    if (is_owner && failure.is_too_large) reason = StatusReason::kRecordTooLarge;
   }
   return unavailable(cat("partition ", partition, ": ", found.chosen.size(), " of the ", found.needed,
-                         " owners that a scan needs can be read", failures.text(view)));
+                         " owners that a scan needs can be read", failures.text(view)))
+      .with_reason(reason);
 }
 
 const ScanRequest::Part* ScanRequest::find(NodeId node) const {
@@ -254,7 +257,7 @@ bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
     return true;
   }
   if (!reply.status.ok()) {
-    failed_.push_back({reply.replica, reply.status.message()});
+    failed_.push_back({reply.replica, reply.status.message(), reply.status.code() == StatusCode::kTooLarge});
     return true;
   }
   if (!is_in_order(reply)) {

@@ -129,6 +129,7 @@ class ScanRequest {
   struct Failure {
     NodeId node;
     std::string why;
+    bool is_too_large = false;  // The owner has a record that it can't send.
   };
 
   bool with_floors(const RingView& view) const { return present_partition(view) < with_floors_until_; }
