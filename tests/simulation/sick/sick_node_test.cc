@@ -105,20 +105,24 @@ TEST(PlannedRestart, ServesItsOwnClientsWhileAMemberDoesNotConfirm) {
   EXPECT_EQ(answer, Status());
 }
 
+// After a single restart, a regular round of gossip might bring the news just in time.
 TEST(PlannedRestart, MakesTheNodeFirstOwnerAsSoonAsItServes) {
   MixedLoad load(3);
   const std::string key = load.key_first_owned_by(1);
-  load.node(1).stop();
-  ASSERT_TRUE(load.pass_until([&load] { return !load.node(1).running(); }, seconds(1)));
-  load.node(1).start();
-  ASSERT_TRUE(load.pass_until([&load] { return load.node(1).serving(); }));
+  for (int restart = 0; restart < 8; ++restart) {
+    load.pass(milliseconds(130 * restart));
+    load.node(1).stop();
+    ASSERT_TRUE(load.pass_until([&load] { return !load.node(1).running(); }, seconds(1)));
+    load.node(1).start();
+    ASSERT_TRUE(load.pass_until([&load] { return load.node(1).serving(); }));
 
-  load.pass(milliseconds(10));
+    load.pass(milliseconds(10));
 
-  for (const uint32_t number : {2, 3}) {
-    const RingView& view = load.node(number).life()->ring_view();
-    EXPECT_EQ(view.first_owner(view.ring().partition("consistent", key), kNoSite),
-              load.node(1).life()->ring_view().self());
+    for (const uint32_t number : {2, 3}) {
+      const RingView& view = load.node(number).life()->ring_view();
+      EXPECT_EQ(view.first_owner(view.ring().partition("consistent", key), kNoSite),
+                load.node(1).life()->ring_view().self());
+    }
   }
 }
 
