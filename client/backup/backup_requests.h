@@ -10,13 +10,16 @@
 
 namespace ringkv {
 
+// The public header names this class as a friend, so its functions would be exported.
 class BackupRequests {
  public:
   // Waits for the reply.
-  static ClientReply ask(Store& store, ClientRequest::Body request, std::chrono::milliseconds timeout);
+  [[gnu::visibility("hidden")]] static ClientReply ask(Store& store, ClientRequest::Body request,
+                                                       std::chrono::milliseconds timeout);
   // The store's thread calls `done`.
-  static void send(Store& store, ClientRequest::Body request, std::chrono::milliseconds timeout,
-                   std::function<void(ClientReply)> done);
+  [[gnu::visibility("hidden")]] static void send(Store& store, ClientRequest::Body request,
+                                                 std::chrono::milliseconds timeout,
+                                                 std::function<void(ClientReply)> done);
 };
 
 namespace backup {
