@@ -83,11 +83,14 @@ RunJob::Removed RunJob::on_page(const ExportPage& page) {
     }
     if (fate == Fate::kStays && is_undecided(key) && (is_last_page || !page.degraded.empty()))
       fate = Fate::kSingle;
-    if (fate == Fate::kStays) staying.push_back(std::move(key));
-    if (fate == Fate::kSingle) removed.singles.push_back(std::move(key.job));
-    if (fate != Fate::kSkipped) continue;
-    ++removed.skipped;
-    removed.skipped_bytes += key.job.bytes;
+    if (fate == Fate::kStays) {
+      staying.push_back(std::move(key));
+    } else if (fate == Fate::kSingle) {
+      removed.singles.push_back(std::move(key.job));
+    } else {
+      ++removed.skipped;
+      removed.skipped_bytes += key.job.bytes;
+    }
   }
   keys_ = std::move(staying);
   return removed;
