@@ -42,7 +42,7 @@ struct BulkWeight {
   uint64_t bytes = 0;
 };
 
-// What a job does after an answer.
+// The window's user returns this for each answer, to say how the job goes on.
 enum class BulkStep : uint8_t {
   kDone,
   kRepeat,    // It is sent again after a pause.

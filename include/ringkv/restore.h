@@ -45,8 +45,8 @@ struct RestoreOptions {
   std::string prefix = {};
   bool shift_expiry = false;  // Adds the time since the backup's start to every expiry.
   bool dry_run = false;       // Counts what would be written and deleted, and changes nothing.
-  // Of the keys and values that are written; 0: no limit. The default applies only while the cluster has
-  // other clients, unless `limit_idle_cluster` is set. Any other limit always applies.
+  // This limits the bytes of keys and values that are written, and 0 means no limit. The default applies only
+  // while the cluster has other clients, unless `limit_idle_cluster` is set. Any other limit always applies.
   uint64_t bytes_per_second = kRestoreRateDefault;
   // The call keeps its progress in this directory, so that the same call can continue within 24 hours after
   // an interruption. If it is empty, every call starts from the beginning.

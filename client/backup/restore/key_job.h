@@ -1,4 +1,4 @@
-// What a restore does with one key.
+// A KeyJob holds one key of a restore, and the action that the restore takes on it.
 #pragma once
 
 #include <cstdint>

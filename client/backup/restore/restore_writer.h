@@ -46,7 +46,7 @@ class RestoreWriter {
   using Clock = std::chrono::steady_clock;
   using Job = std::variant<KeyJob, RunJob>;
 
-  // What a request has read. It is empty for a write.
+  // This holds the result of a get or an export. It is empty for a write.
   struct Found {
     bool exists = false;  // by a get
     std::optional<ExportPage> page = {};

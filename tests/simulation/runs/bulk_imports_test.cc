@@ -1,4 +1,4 @@
-// What a run of imports writes, when it is answered, and when it is refused.
+// These tests check what a run of imports writes, when it is answered, and when it is refused.
 #include <gtest/gtest.h>
 
 #include <chrono>
