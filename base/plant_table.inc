@@ -68,6 +68,8 @@ RINGKV_PLANT(kIgnoreSocketWait, "ignore-socket-wait", "a write's timeout begins 
              "simulation:LateWrites.AreNotStampedByAnOwnerThatWasPausedBeyondTheirTimeout")
 RINGKV_PLANT(kAbandonSilentOwner, "abandon-silent-owner", "a forwarded write is given up before its timeout",
              "simulation:LateWrites.DoNotOverwriteTheNextWriteWhateverTheLengthOfThePause")
+RINGKV_PLANT(kApplyAbandonedWrite, "apply-abandoned-write", "a write is begun although its client has hung up",
+             "simulation:LateWrites.OfAClientThatHasHungUpAreDropped")
 
 // Convergence
 RINGKV_PLANT(kDropHint, "drop-hint", "hints are acknowledged and not kept", "seeds")
@@ -268,9 +270,29 @@ RINGKV_PLANT(kUpdateWithoutFeature, "update-without-feature", "an update doesn't
 RINGKV_PLANT(kAnswerUnconfirmedUpdate, "answer-unconfirmed-update", "an update that writes nothing is answered at once",
              "simulation:Updates.ThatWriteNothingAreAnsweredOnlyOnceWhatTheySawIsConfirmed")
 RINGKV_PLANT(kStampTypedAnywhere, "stamp-typed-anywhere", "any owner stamps a delete of a typed value",
-             "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
-RINGKV_PLANT(kKeepUnseenTyped, "keep-unseen-typed", "a delete keeps the updates that came after its read",
-             "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
+             "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnOwnerThatKnowsOfNoUpdates")
+RINGKV_PLANT(kPutAtAnyOwner, "put-at-any-owner", "any owner stamps the puts of a bucket that takes updates",
+             "simulation:Races.EndAsSomeOrderOfTheCallsWould")
+RINGKV_PLANT(kKeepUnreadUpdate, "keep-unread-update", "a put or delete keeps the updates that came after its read",
+             "simulation:Races.EndAsSomeOrderOfTheCallsWould simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
+RINGKV_PLANT(kUpdateBeforeAcknowledged, "update-before-acknowledged", "a bucket's first update waits for no owner",
+             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould")
+RINGKV_PLANT(kAcknowledgeBeforeWritesEnd, "acknowledge-before-writes-end", "a first update overtakes the earlier writes",
+             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould")
+RINGKV_PLANT(kAnnounceOnlyOnce, "announce-only-once", "a restarted owner isn't told that a bucket takes updates",
+             "simulation:FirstOwner.GetsThePutsOfARestartedOwnerAfterTheNextUpdate")
+RINGKV_PLANT(kNoRelay, "no-relay", "both ends of a cut link act as the first owner",
+             "simulation:FirstOwner.DecidesConditionsAloneWhileALinkIsCut")
+RINGKV_PLANT(kForwardToSilentOwner, "forward-to-silent-owner", "writes go on leaving for an owner that answers none",
+             "simulation:FirstOwner.ThatFreezesLeavesFewWritesUnknown")
+RINGKV_PLANT(kUpdateJoinsSiblings, "update-joins-siblings", "every update replaces plain siblings by the latest",
+             "simulation:Siblings.AllOutlastANewExpiry simulation:Siblings.RefuseAnUpdateThatNeedsTheValue")
+RINGKV_PLANT(kExpiryHidesValue, "expiry-hides-value", "a context doesn't replace a value that has got a new expiry",
+             "simulation:Siblings.DoNotAriseFromANewExpiryBetweenAGetAndItsPut")
+RINGKV_PLANT(kCountHintOfSlowOwner, "count-hint-of-slow-owner", "a hint counts at once for an owner that is only slow",
+             "simulation:SlowOwners.AreAwaitedSoThatTheNextGetSeesThePut")
+RINGKV_PLANT(kStampBehindBlindly, "stamp-behind-blindly", "an owner that may have missed writes doesn't read first",
+             "simulation:BlindPuts.ReplaceWhatARestartedOwnerHasMissed")
 
 // The Redis port
 RINGKV_PLANT(kReorderRespCommands, "reorder-resp-commands", "a Redis command overtakes an earlier one on its key",

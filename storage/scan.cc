@@ -8,6 +8,7 @@
 #include "storage/fingerprints.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
+#include "storage/typed/renewed_values.h"
 
 namespace ringkv {
 namespace {
@@ -214,9 +215,8 @@ std::vector<std::string> live_values(Record record, uint64_t now_ms) {
   std::vector<std::string> values;
   for (Version& version : record.versions) {
     if (!is_live(version, now_ms)) continue;
-    if (std::find(values.begin(), values.end(), version.value) == values.end()) {
-      values.push_back(std::move(version.value));
-    }
+    std::string value = plain_value(std::move(version));
+    if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(std::move(value));
   }
   return values;
 }

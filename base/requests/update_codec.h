@@ -18,7 +18,8 @@ inline constexpr size_t kUpdateBytesMax = kValueBytesMax + (size_t{256} << 10);
 
 struct Update {
   std::vector<Operation> operations;
-  bool keep_going = false;  // as in UpdateOptions
+  bool keep_going = false;      // as in UpdateOptions
+  bool joins_siblings = false;  // This is as in EncodedUpdate, and is not part of the encoding.
 };
 
 struct UpdateOutcome {

@@ -22,7 +22,7 @@ enum class ReadFirst : uint8_t {
 };
 
 enum class StampedBy : uint8_t {
-  kAnyOwner,    // unless it has no context and the key holds a typed value
+  kAnyOwner,    // unless the bucket takes updates (replication/coordinator/updated_buckets.h)
   kFirstOwner,  // the first one that can be reached
 };
 
@@ -50,6 +50,9 @@ struct EncodedUpdate {
   static constexpr WriteTraits kTraits{"update", kTypedValuesFeature, ReadFirst::kValue,
                                        StampedBy::kFirstOwner, false};
   std::string bytes;
+  // Only between members. The update takes the latest of several plain siblings, instead of failing. The
+  // Redis port sets this, because its clients can't merge siblings.
+  bool joins_siblings = false;
 };
 
 // Siblings with their expiry times, or a hash or set (base/requests/whole_key_codec.h).

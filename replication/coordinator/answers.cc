@@ -148,7 +148,7 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
   if (question.as<ForExplain>() != nullptr) return explain_reply(get, view, now_ms);
   const auto* client = question.as<ForClient>();
   if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue ||
-      has_live_typed_version(get.record(), now_ms))
+      shows_joined_value(get.record(), now_ms))
     return joined_reply(get, view, confirmed, now_ms);
   if (client->shows == ForClient::Shows::kExistence)
     return {.body = ExistsAnswer{get.record().has_live_value(now_ms)}};

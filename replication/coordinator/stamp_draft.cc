@@ -68,6 +68,7 @@ struct Drafter {
     const size_t bytes = bytes_of(put);
     Result<Update> update = decode_update(std::exchange(encoded.bytes, {}));
     if (!update.ok()) return with_key(put, update.status().code(), update.status().message());
+    update->joins_siblings = encoded.joins_siblings;
     draft.update = StampUpdate{*std::move(update), bytes, milliseconds(doubt()), setting.bucket.ttl_ms};
     draft.update->programs = setting.programs;
     draft.stamp.context.reset();

@@ -1,9 +1,7 @@
 #include "replication/replica/import_stamp.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "base/plants.h"
 #include "replication/replica/stamp_rules.h"
 #include "ringkv/whole_key_types.h"
 #include "storage/typed/state_codec.h"
@@ -34,19 +32,9 @@ Record imported_record(const StampPut& put, Record current, RecordStore& store, 
       if (version.dot == first_dot) version.value = fresh_state(whole, version);
     }
   }
-  // The versions are added in place, because stamped() would copy the whole record for each of them.
-  for (size_t i = 1; i < whole.siblings.size(); ++i) {
-    const Dot dot = store.next_dot();
-    record.context.vector.raise(dot.actor, dot.counter);
-    if (!planted(Plant::kImportWithOneTime)) ++record.context.highest_time;
-    const auto behind = std::find_if(record.versions.begin(), record.versions.end(),
-                                     [&dot](const Version& version) { return dot < version.dot; });
-    record.versions.insert(behind, {.dot = dot,
-                                    .time = record.context.highest_time,
-                                    .expires_at_ms = whole.siblings[i].expires_at_ms,
-                                    .value = whole.siblings[i].value,
-                                    .operation = put.operation});
-  }
+  for (auto next = whole.siblings.begin() + 1; next != whole.siblings.end(); ++next)
+    stamp_sibling(put, {.expires_at_ms = next->expires_at_ms, .value = next->value}, store.next_dot(),
+                  record);
   if (put.conflict == Conflict::kLastWriterWins) keep_winner(record);
   return record;
 }

@@ -588,11 +588,14 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   }
   Record current = held != nullptr ? *held : Record{newest.context, {}};
   std::string outcome;
+  std::vector<Version> siblings;
   if (put.update != nullptr) {
-    const Result<UpdateOutcome> prepared = prepare_update(put, current, store_, wall_now);
+    Result<AppliedUpdate> prepared = prepare_update(put, current, store_, wall_now);
     if (!prepared.ok()) return refuse(put, prepared.status(), outbox);
-    outcome = encode_outcome(*prepared);
-    if (!prepared->written) return report_unchanged(put, std::move(current), std::move(outcome), outbox);
+    outcome = encode_outcome(prepared->outcome);
+    if (!prepared->outcome.written)
+      return report_unchanged(put, std::move(current), std::move(outcome), outbox);
+    siblings = std::move(prepared->siblings);
   }
   const Status room = put.ignore_size_limit
                           ? Status()
@@ -602,6 +605,7 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   Record after = put.imported != nullptr ? imported_record(put, std::move(current), store_, wall_now)
                                          : stamped_record(put, std::move(current), store_.next_dot(),
                                                           life.highest_time, wall_now);
+  for (Version& sibling : siblings) stamp_sibling(put, std::move(sibling), store_.next_dot(), after);
   shed_closed(store_, put.place.partition, newest.dots, after.context);
   Status fits = check_size(put, newest, after);
   if (fits.ok()) fits = check_group_size(put, newest, after, store_, settings_.leaf_limits);

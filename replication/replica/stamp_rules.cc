@@ -7,6 +7,7 @@
 #include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "ringkv/whole_key_types.h"
+#include "storage/typed/renewed_values.h"
 
 namespace ringkv {
 namespace {
@@ -17,6 +18,17 @@ HybridTime latest_claimed(HybridTime highest_time, WallMicros wall_now) {
 
 // Other keys share the group's leaf. The margin lets a group reach its limit beside them.
 bool is_beyond_margin(uint64_t size, uint64_t limit) { return size >= limit + limit / 10; }
+
+// The writer has seen these values, although they have got a new expiry since. Their dots can't go into its
+// context, which would then also cover the earlier dots of their actors.
+void drop_seen_values(const CausalContext& writer, Record& record) {
+  if (planted(Plant::kExpiryHidesValue)) return;
+  std::erase_if(record.versions, [&](const Version& version) {
+    if (writer.covers(version.dot) || !has_seen_value(writer, version)) return false;
+    record.context.vector.raise(version.dot.actor, version.dot.counter);
+    return true;
+  });
+}
 
 }  // namespace
 
@@ -117,11 +129,24 @@ Record stamped_record(const StampPut& put, Record current, const Dot& dot, Hybri
   stamp.version.value = put.value;
   stamp.version.operation = put.operation;
   if (put.context) {
+    drop_seen_values(writer, current);
     stamp.context = std::move(writer);
   } else {
     current.context.join(writer);
   }
   return stamped(std::move(current), std::move(stamp), put.conflict);
+}
+
+// The version is added in place, because stamped() would copy the whole record for each one.
+void stamp_sibling(const StampPut& put, Version version, const Dot& dot, Record& record) {
+  record.context.vector.raise(dot.actor, dot.counter);
+  if (!planted(Plant::kImportWithOneTime)) ++record.context.highest_time;
+  version.dot = dot;
+  version.time = record.context.highest_time;
+  version.operation = put.operation;
+  const auto behind = std::find_if(record.versions.begin(), record.versions.end(),
+                                   [&dot](const Version& other) { return dot < other.dot; });
+  record.versions.insert(behind, std::move(version));
 }
 
 }  // namespace ringkv

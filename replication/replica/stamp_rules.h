@@ -58,4 +58,7 @@ bool replaces_all(const std::optional<CausalContext>& context, const std::vector
 Record stamped_record(const StampPut& put, Record current, const Dot& dot, HybridTime highest_time,
                       WallMicros wall_now);
 
+// Adds a further version of the same write to the record that stamped_record() has returned.
+void stamp_sibling(const StampPut& put, Version version, const Dot& dot, Record& record);
+
 }  // namespace ringkv

@@ -26,7 +26,7 @@ void add_what_was_read(const StampPut& put, Record& current, const RecordStore& 
 
 }  // namespace
 
-Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const RecordStore& store,
+Result<AppliedUpdate> prepare_update(StampPut& put, Record& current, const RecordStore& store,
                                      WallMicros wall_now) {
   const StampUpdate& asked = *put.update;
   if (!planted(Plant::kUpdateWithoutRead)) add_what_was_read(put, current, store);
@@ -65,7 +65,7 @@ Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const Recor
   put.kind = applied->kind;
   put.value = std::move(applied->value);
   put.expires_at_ms = applied->expires_at_ms;
-  return std::move(applied->outcome);
+  return applied;
 }
 
 std::optional<Record> record_to_confirm(const StampUpdate& update, Record current) {

@@ -13,8 +13,8 @@ namespace ringkv {
 
 // `current` is the newest record, with its context filled. Its versions may be left out unless
 // needs_present_value() says otherwise. On return it includes what was read. If the update writes, `put` has
-// become the blind put of its result.
-Result<UpdateOutcome> prepare_update(StampPut& put, Record& current, const RecordStore& store,
+// become the blind put of its result, and the caller must add the result's siblings.
+Result<AppliedUpdate> prepare_update(StampPut& put, Record& current, const RecordStore& store,
                                      WallMicros wall_now);
 
 // Call this for an update that wrote nothing. Returns the record that enough owners must hold before the

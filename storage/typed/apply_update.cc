@@ -8,6 +8,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "storage/typed/renewed_values.h"
 #include "storage/typed/state_codec.h"
 #include "storage/typed/typed_state.h"
 
@@ -35,10 +36,50 @@ void guard_expired_siblings(TypedState& state, const Record& record, const Updat
     state.first_usable_mark = std::max(state.first_usable_mark, moment.retired->head().number + 1);
 }
 
+// Returns the states of the record's plain siblings, if it has any. Each names its origin.
+std::vector<TypedState> sibling_states(const Record& record, uint64_t now_ms) {
+  std::vector<TypedState> states;
+  if (planted(Plant::kUpdateJoinsSiblings)) return states;
+  if (!has_plain_siblings(record, now_ms)) return states;
+  for (const Version& version : record.versions) {
+    if (!is_live(version, now_ms)) continue;
+    TypedState& state = states.emplace_back(*state_of(version));
+    if (state.cell.shares.empty()) add_origin(state.cell, version.dot);
+  }
+  return states;
+}
+
+// Whether a condition of an `expire` is false. No expiry (0) wraps around to the latest of all.
+bool bars_expiry(const Operation& operation, uint64_t present, uint64_t wanted) {
+  return (present == 0 ? operation.if_present || wanted == 0 : operation.if_absent) ||
+         (operation.if_later && wanted - 1 <= present - 1) ||
+         (operation.if_earlier && wanted - 1 >= present - 1);
+}
+
+bool uses_string(const Operation& operation) {
+  using Kind = Operation::Kind;
+  return operation.get || operation.kind == Kind::kRead || operation.kind == Kind::kIncrement ||
+         operation.kind == Kind::kAppend || operation.kind == kProgramOperation;
+}
+
 class Updater {
  public:
-  Updater(std::optional<TypedState> state, const UpdateMoment& moment)
-      : moment_(moment), state_(std::move(state)), had_live_version_(state_.has_value()) {}
+  // `state` is the join of the record's versions.
+  Updater(const Record& record, std::optional<TypedState> state, const UpdateMoment& moment)
+      : record_(record),
+        moment_(moment),
+        state_(std::move(state)),
+        siblings_(sibling_states(record, moment.now_ms)),
+        had_live_version_(state_.has_value()) {
+    for (TypedState& sibling : siblings_) sibling.first_usable_mark = state_->first_usable_mark;
+  }
+
+  bool has_distinct_siblings() const {
+    const auto differs = [this](const TypedState& one) {
+      return one.cell.base != siblings_.front().cell.base;
+    };
+    return !changed_ && std::any_of(siblings_.begin(), siblings_.end(), differs);
+  }
 
   // An operation with a fault changes nothing.
   OperationResult apply(const Operation& operation) {
@@ -53,13 +94,16 @@ class Updater {
 
   void continue_from(Updater&& copy) {
     state_ = std::move(copy.state_);
+    siblings_ = std::move(copy.siblings_);
     changed_ = copy.changed_;
+    has_new_expiry_ = copy.has_new_expiry_;
     entries_bytes_ = copy.entries_bytes_;
   }
 
   void finish(AppliedUpdate& applied) {
-    applied.outcome.written = changed_;
-    if (!changed_ || !exists()) return;
+    applied.outcome.written = changed_ || has_new_expiry_;
+    if (!applied.outcome.written || !exists()) return;
+    if (!changed_) keep_versions(applied);
     applied.expires_at_ms = state_->expires_at_ms;
     if (is_plain()) {
       applied.kind = VersionKind::kValue;
@@ -67,7 +111,7 @@ class Updater {
       return;
     }
     if (state_->type != ValueType::kString) {
-      note_seen();
+      if (changed_) note_seen();
       applied.percent_of_limit = static_cast<uint32_t>(std::max(
           100 * state_->entries.size() / kValueEntriesMax, 100 * entries_bytes() / kValueEntriesBytesMax));
     }
@@ -81,6 +125,19 @@ class Updater {
   bool drops_siblings() const {
     if (planted(Plant::kTypedInLww)) return false;
     return moment_.conflict == Conflict::kLastWriterWins;
+  }
+
+  // Only the expiry has changed, so the siblings stay, and each value names the writes that made it.
+  void keep_versions(AppliedUpdate& applied) {
+    if (!siblings_.empty()) {
+      state_ = std::move(siblings_.front());
+      for (auto next = siblings_.begin() + 1; next != siblings_.end(); ++next) {
+        applied.siblings.push_back(
+            {.kind = VersionKind::kCell, .expires_at_ms = next->expires_at_ms, .value = encode_state(*next)});
+      }
+    } else if (state_->type == ValueType::kString && !drops_siblings() && !moment_.is_consistent) {
+      for (const Dot& origin : unnamed_origins(record_, moment_.now_ms)) add_origin(state_->cell, origin);
+    }
   }
 
   bool may_use_marks() const { return moment_.mark && moment_.mark.number >= state_->first_usable_mark; }
@@ -167,7 +224,7 @@ class Updater {
   }
 
   void set_expiry(uint64_t expires_at_ms) {
-    changed_ = true;
+    has_new_expiry_ = true;
     state_->expires_at_ms = expires_at_ms;
     state_->expiry_time = moment_.time;
     if (expires_at_ms == 1) state_.reset();
@@ -237,16 +294,34 @@ class Updater {
     const std::optional<uint64_t> wanted = expiry_of(operation.expiry);
     if (!wanted) return {OperationFault::kInvalidExpiry};
     if (!exists()) return {};
-    const uint64_t present = state_->expires_at_ms;
-    // No expiry (0) wraps around to the latest of all.
-    const bool is_barred = (present == 0 ? operation.if_present || *wanted == 0 : operation.if_absent) ||
-                           (operation.if_later && *wanted - 1 <= present - 1) ||
-                           (operation.if_earlier && *wanted - 1 >= present - 1);
-    if (is_barred) return {};
+    if (!changed_ && !siblings_.empty()) return expire_siblings(operation, *wanted);
+    if (bars_expiry(operation, state_->expires_at_ms, *wanted)) return {};
     if (planted(Plant::kTouchRenewsBase) && state_->cell.shares.empty())
       state_->cell.base_time = moment_.time;
     set_expiry(*wanted);
     return {.number = 1};
+  }
+
+  // Each sibling is tested by its own expiry.
+  OperationResult expire_siblings(const Operation& operation, uint64_t wanted) {
+    OperationResult result;
+    for (TypedState& sibling : siblings_) {
+      if (bars_expiry(operation, sibling.expires_at_ms, wanted)) continue;
+      sibling.expires_at_ms = wanted;
+      sibling.expiry_time = moment_.time;
+      has_new_expiry_ = true;
+      result.number = 1;
+    }
+    std::erase_if(siblings_, [](const TypedState& sibling) { return sibling.expires_at_ms == 1; });
+    state_.reset();
+    for (const TypedState& sibling : siblings_) {
+      if (state_) {
+        join_state(*state_, sibling);
+      } else {
+        state_ = sibling;
+      }
+    }
+    return result;
   }
 
   OperationResult change_entries(ValueType type, const Operation& operation) {
@@ -313,10 +388,13 @@ class Updater {
     return entries_bytes_.emplace(bytes);
   }
 
+  const Record& record_;
   const UpdateMoment& moment_;
   std::optional<TypedState> state_;
+  std::vector<TypedState> siblings_;  // They count only until the value is changed.
   const bool had_live_version_;
-  bool changed_ = false;
+  bool changed_ = false;  // the value
+  bool has_new_expiry_ = false;
   std::optional<size_t> entries_bytes_;  // counted when it is first needed
 };
 
@@ -380,12 +458,16 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
   const bool only_deletes = update.operations == std::vector{Operation::remove()};
   if (!state.ok() && !only_deletes) return state.status();
   if (state.ok() && *state) guard_expired_siblings(**state, record, moment);
-  Updater updater(state.ok() ? *std::move(state) : TypedState(), moment);
+  Updater updater(record, state.ok() ? *std::move(state) : TypedState(), moment);
   AppliedUpdate applied{.outcome = {.now_ms = moment.now_ms}};
   size_t bytes = 0;
   for (const Operation& operation : update.operations) {
     const bool is_program = operation.kind == kProgramOperation;
     if (is_program && moment.programs == nullptr) return invalid_argument("this node can't run programs");
+    if (!update.joins_siblings && uses_string(operation) && updater.has_distinct_siblings()) {
+      return too_many_siblings(
+          "the update needs one value, but the key has siblings: get it and put one value with its context");
+    }
     const OperationResult& result = applied.outcome.results.emplace_back(
         is_program ? run_program(operation.value, updater, moment) : updater.apply(operation));
     if (is_program && result.value && result.value->bytes.empty())

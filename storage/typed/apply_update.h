@@ -26,11 +26,13 @@ struct UpdateMoment {
 
 struct AppliedUpdate {
   UpdateOutcome outcome;
-  // If outcome.written, the one version that replaces all siblings.
+  // If outcome.written, the version that replaces all siblings.
   VersionKind kind = VersionKind::kTombstone;
   std::string value = {};
   uint64_t expires_at_ms = 0;
   uint32_t percent_of_limit = 0;  // of a hash or set that was written
+  // A new expiry keeps plain siblings, so these versions stand beside that one. They have no dot or time yet.
+  std::vector<Version> siblings = {};
 };
 
 // False if the result does not depend on what the key holds, so the record's versions may be left out.

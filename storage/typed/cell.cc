@@ -105,6 +105,23 @@ void join_cell(Cell& cell, const Cell& other, const RetiredBoots* retired) {
   std::erase_if(cell.shares, [&cell](const Share& share) { return share.last_time <= cell.base_time; });
 }
 
+// The share has the earliest time that a join keeps, so that every later set drops it.
+void add_origin(Cell& cell, const Dot& origin) {
+  const auto place = place_of_share(cell.shares, origin);
+  if (place != cell.shares.end() && place->first == origin) return;
+  cell.shares.insert(place,
+                     {.first = origin, .last_counter = origin.counter, .last_time = cell.base_time + 1});
+}
+
+bool is_origin(const Share& share) {
+  return share.sum == 0 && share.last_counter == share.first.counter && !is_mark(share.first.actor);
+}
+
+bool is_renewed(const Cell& cell) {
+  return cell.base_time != 0 && !cell.shares.empty() &&
+         std::all_of(cell.shares.begin(), cell.shares.end(), is_origin);
+}
+
 std::string wide_text(WideSum number) {
   WideBits rest = number < 0 ? 0 - static_cast<WideBits>(number) : static_cast<WideBits>(number);
   std::string digits;

@@ -41,6 +41,13 @@ void join_cell(Cell& cell, const Cell& other, const RetiredBoots* retired = null
 // that concurrent folds come to the same sum.
 void fold_shares(Cell& cell, const Mark& mark, const RetiredBoots& retired);
 
+// A cell that gets a new expiry becomes a new version, but a context that has seen its base must still
+// replace it. This function records the write that set the base, as a share that adds nothing.
+void add_origin(Cell& cell, const Dot& origin);
+bool is_origin(const Share& share);
+// True if the cell is a plain value whose expiry alone has changed.
+bool is_renewed(const Cell& cell);
+
 // The base plus the shares. A base that is no integer stands alone.
 std::string text_of(const Cell& cell);
 std::string wide_text(WideSum number);

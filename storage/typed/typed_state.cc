@@ -35,18 +35,6 @@ void join_entries(TypedState& state, TypedState other) {
   state.seen.join(other.seen);
 }
 
-void join_state(TypedState& state, TypedState other) {
-  // No expiry (0) wraps around to the latest of all.
-  if (std::tuple(other.expiry_time, other.expires_at_ms - 1) >
-      std::tuple(state.expiry_time, state.expires_at_ms - 1)) {
-    state.expiry_time = other.expiry_time;
-    state.expires_at_ms = other.expires_at_ms;
-  }
-  state.first_usable_mark = std::max(state.first_usable_mark, other.first_usable_mark);
-  state.type == ValueType::kString ? join_cell(state.cell, other.cell, state.seen.retired())
-                                   : join_entries(state, std::move(other));
-}
-
 bool is_joined(const Version& version, uint64_t now_ms) {
   if (planted(Plant::kJoinExpired)) return is_live(version, 0);
   return is_live(version, now_ms);
@@ -81,6 +69,18 @@ const Version* latest_live(const Record& record, uint64_t now_ms) {
     if (is_joined(version, now_ms) && (latest == nullptr || beats(version, *latest))) latest = &version;
   }
   return latest;
+}
+
+void join_state(TypedState& state, TypedState other) {
+  // No expiry (0) wraps around to the latest of all.
+  if (std::tuple(other.expiry_time, other.expires_at_ms - 1) >
+      std::tuple(state.expiry_time, state.expires_at_ms - 1)) {
+    state.expiry_time = other.expiry_time;
+    state.expires_at_ms = other.expires_at_ms;
+  }
+  state.first_usable_mark = std::max(state.first_usable_mark, other.first_usable_mark);
+  state.type == ValueType::kString ? join_cell(state.cell, other.cell, state.seen.retired())
+                                   : join_entries(state, std::move(other));
 }
 
 Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms) {

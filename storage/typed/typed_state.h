@@ -53,6 +53,8 @@ VersionKind typed_kind(ValueType type);
 Result<TypedState> state_of(const Version& version, const RetiredBoots* retired = nullptr);
 // Returns the latest of the live versions, whose type wins, or nullptr.
 const Version* latest_live(const Record& record, uint64_t now_ms);
+// Both states must have the same type.
+void join_state(TypedState& state, TypedState other);
 // Returns nothing if no version is live. Marks are read by the list that the record's context has.
 Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms);
 

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "storage/typed/json_entries.h"
+#include "storage/typed/renewed_values.h"
 #include "storage/typed/typed_state.h"
 
 namespace ringkv {
@@ -15,6 +16,10 @@ void describe_cell(const std::string& prefix, const Cell& cell, std::vector<std:
   if (cell.base_time != 0)
     lines.push_back(cat(prefix, "base ", display_key(cell.base), " set at ", cell.base_time, " us"));
   for (const Share& share : cell.shares) {
+    if (cell.base_time != 0 && is_origin(share)) {
+      lines.push_back(cat(prefix, "origin ", dot_text(share.first)));
+      continue;
+    }
     const std::string whose = is_mark(share.first.actor)
                                   ? cat("of retired boots up to batch ", share.first.counter)
                                   : dot_text(share.first);
@@ -28,10 +33,12 @@ std::string dot_text(const Dot& dot) {
   return cat(hex(dot.actor.node.value), "-", hex(dot.actor.boot.value), ":", dot.counter);
 }
 
-bool has_live_typed_version(const Record& record, uint64_t now_ms) {
-  return std::any_of(record.versions.begin(), record.versions.end(), [now_ms](const Version& version) {
+bool shows_joined_value(const Record& record, uint64_t now_ms) {
+  const auto is_live_and_typed = [now_ms](const Version& version) {
     return is_typed(version.kind) && is_live(version, now_ms);
-  });
+  };
+  return std::any_of(record.versions.begin(), record.versions.end(), is_live_and_typed) &&
+         !has_plain_siblings(record, now_ms);
 }
 
 Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms) {

@@ -13,8 +13,8 @@
 
 namespace ringkv {
 
-// If this is false, readers see the record's siblings as they are.
-bool has_live_typed_version(const Record& record, uint64_t now_ms);
+// If this is false, readers see each live sibling by itself (plain_value() in renewed_values.h).
+bool shows_joined_value(const Record& record, uint64_t now_ms);
 
 // The join of the live siblings, or nothing if the key does not exist.
 Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms);

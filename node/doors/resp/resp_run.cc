@@ -111,12 +111,13 @@ void RespRun::read(size_t tag, std::string_view key) {
 void RespRun::update(size_t tag, std::string_view bucket, std::string_view key,
                      const std::vector<Operation>& operations, bool keep_going,
                      std::optional<uint64_t> if_revision) {
-  submit(tag, {ClientPut{.bucket = std::string(bucket),
-                         .key = std::string(key),
-                         .change = EncodedUpdate{encode_update(operations, keep_going)},
-                         .operation = session().port.operation_ids.next(),
-                         .if_revision = if_revision},
-               kRequestTimeoutDefault});
+  submit(tag,
+         {ClientPut{.bucket = std::string(bucket),
+                    .key = std::string(key),
+                    .change = EncodedUpdate{encode_update(operations, keep_going), /*joins_siblings=*/true},
+                    .operation = session().port.operation_ids.next(),
+                    .if_revision = if_revision},
+          kRequestTimeoutDefault});
 }
 
 Status RespRun::hold(size_t bytes) {

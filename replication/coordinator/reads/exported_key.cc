@@ -7,6 +7,7 @@
 #include "base/plants.h"
 #include "base/requests/scan_selection.h"
 #include "base/text.h"
+#include "storage/typed/renewed_values.h"
 #include "storage/typed/typed_view.h"
 
 namespace ringkv {
@@ -38,7 +39,8 @@ std::vector<Sibling> siblings_by_time(std::vector<Version> versions) {
   std::sort(versions.begin(), versions.end(), [](const Version& a, const Version& b) { return beats(b, a); });
   std::vector<Sibling> siblings;
   for (Version& version : versions) {
-    Sibling sibling{std::move(version.value), version.expires_at_ms};
+    Sibling sibling{.expires_at_ms = version.expires_at_ms};
+    sibling.value = plain_value(std::move(version));
     const auto equal = std::find_if(siblings.begin(), siblings.end(), [&sibling](const Sibling& other) {
       return other.value == sibling.value;
     });
@@ -58,7 +60,7 @@ void keep_live(Record& record, uint64_t now_ms) {
 
 // Adds the values of a record that has only live versions. Returns nothing if their join is empty.
 Result<std::optional<ExportedKey>> with_values(ExportedKey exported, Record record, uint64_t now_ms) {
-  if (!has_live_typed_version(record, now_ms)) {
+  if (!shows_joined_value(record, now_ms)) {
     exported.whole.siblings = siblings_by_time(std::move(record.versions));
     return std::optional(std::move(exported));
   }

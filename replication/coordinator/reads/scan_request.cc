@@ -669,7 +669,7 @@ Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t no
     if (planted(Plant::kContextOfGroup)) tag = KeyTag{parts.token};
     entry.context = Context(encode_client_context(record, Mark(), tag));
   }
-  if (question_.values && has_live_typed_version(record, now_ms)) {
+  if (question_.values && shows_joined_value(record, now_ms)) {
     Result<std::optional<Value>> joined = joined_value(record, now_ms);
     if (!joined.ok()) return corruption(cat("key ", display_key(entry.key), ": ", joined.status().message()));
     if (!*joined) return {};

@@ -1,0 +1,26 @@
+// A new expiry gives a value a new version, whose state still names the writes that made the value
+// (docs/internals/typed-values.md#a-new-expiry). These functions treat such a version like the one before it.
+// They are pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "storage/record/record.h"
+
+namespace ringkv {
+
+// True if the record has several live versions, and each is a plain value, perhaps with a new expiry.
+bool has_plain_siblings(const Record& record, uint64_t now_ms);
+
+// The version must be such a plain value.
+std::string plain_value(Version version);
+
+// True if the version is typed, and the context covers all writes that have made its value.
+bool has_seen_value(const CausalContext& context, const Version& version);
+
+// Returns the dots of the live strings that name no write, because they have no shares.
+std::vector<Dot> unnamed_origins(const Record& record, uint64_t now_ms);
+
+}  // namespace ringkv
