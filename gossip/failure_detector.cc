@@ -268,6 +268,10 @@ bool FailureDetector::is_cut_off(NodeId node) const {
   return relayed != relayed_.end() && relayed->second >= kCutOffRounds && health(node) != Health::kDown;
 }
 
+bool FailureDetector::answers_indirectly(NodeId node) const {
+  return relayed_.contains(node) && !missed_.contains(node) && health(node) != Health::kDown;
+}
+
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
     if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node];

@@ -74,6 +74,8 @@ class FailureDetector {
   // True if the member is running but the link to it is cut. Since its last direct answer, it has answered
   // through other nodes in more rounds than a new connection takes. Silence alone never counts.
   bool is_cut_off(NodeId node) const;
+  // True if the member's answer in the last round came only through other nodes.
+  bool answers_indirectly(NodeId node) const;
 
   // Returns zero if the member is near or has not been measured yet. No member is judged by it.
   Duration round_trip(NodeId node) const { return round_trips_.of(node); }

@@ -92,6 +92,9 @@ enum class FrameType : uint8_t {
   kIndexRead = 95,
   kIndexReadReply = 96,
   kRunPut = 97,
+  kForwardProbe = 98,
+  kUpdatesAnnounced = 99,
+  kUpdatesAcknowledged = 100,
 };
 
 struct Frame {

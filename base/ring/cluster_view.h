@@ -34,11 +34,17 @@ struct ClusterView {
   // The boots of this node and of the members that seem to run, in order. Only atomic writes need the list,
   // so it is empty until the cluster uses them.
   std::vector<Boot> running_boots = {};
+  // The unreachable members that have answered the latest probe through another node, in order.
+  std::vector<NodeId> indirect = {};
+  // The members that are not known to have kFirstOwnerFeature, in order.
+  std::vector<NodeId> older = {};
 
   bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
     return !std::binary_search(unreachable.begin(), unreachable.end(), node);
   }
+  bool is_indirect(NodeId node) const { return std::binary_search(indirect.begin(), indirect.end(), node); }
+  bool is_older(NodeId node) const { return std::binary_search(older.begin(), older.end(), node); }
   bool is_fit(NodeId node) const { return !std::binary_search(unfit.begin(), unfit.end(), node); }
   bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
   bool seems_ended(Boot boot) const {

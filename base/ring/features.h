@@ -76,12 +76,17 @@ inline constexpr const char* kFingerprintsFeature = "fingerprints";
 // records, so the ring never records this feature.
 inline constexpr const char* kRunsFeature = "runs";
 
+// The node takes UpdatesAnnounced and ForwardProbe, and relays writes (replication/protocol/messages.h). It
+// stores nothing for that, so the ring never records this feature.
+inline constexpr const char* kFirstOwnerFeature = "first-owner";
+
 // The features of this build. A name that has been released must stay in this list for good.
 inline Features supported_features() {
   return {kAtomicWritesFeature,      kBucketDropFeature, kBucketLimitsFeature, kClusterSecretFeature,
           kConsistentBucketsFeature, kCutsFeature,       kIndexesFeature,      kOrderedBucketsFeature,
           kRetiredBootsFeature,      kSitesFeature,      kTlsFeature,          kTypedValuesFeature,
-          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature, kRunsFeature};
+          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature, kRunsFeature,
+          kFirstOwnerFeature};
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

@@ -1,6 +1,7 @@
 #include "node/data_plane/life.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/plants.h"
@@ -107,6 +108,8 @@ Life::Life(Environment& environment, NodeId self, const Options& options, const 
                     .leaf_limits = settings.leaf_limits,
                     .is_first_boot = opened.generation <= 1,
                     .raise_fence = [this](Partition partition) { registers_.raise_fence(partition); },
+                    .on_round_completed =
+                        std::bind_front(&ReplicaGaps::on_round_completed, &coordinator_.environment().gaps),
                     .bucket_sizes = &replica_.bucket_sizes(),
                     .group_names = &group_names_.known(),
                     .complete_report =
@@ -146,6 +149,7 @@ Life::Life(Environment& environment, NodeId self, const Options& options, const 
              }}) {
   // Hints may arrive before the first tick has set the pace.
   convergence_.pace_transfers({.has_just_returned = true});
+  coordinator_.environment().gaps.note_gap(self_, environment_.clock.now());
 }
 
 Life::~Life() { withdraw_from_local_reader(); }
@@ -289,7 +293,10 @@ Arrival Life::arrival(const Requester& requester, Time deadline) const {
 
 void Life::on_message(NodeId from, ReplicaPut&& put, MessageOutbox& outbox) {
   const auto [now, wall_now] = moment();
-  if (put.source == Source::kHint && from != self_) convergence_.pace_hint(from, put, now);
+  if (put.source == Source::kHint && from != self_) {
+    convergence_.pace_hint(from, put, now);
+    coordinator_.environment().gaps.note_gap(self_, now);  // More hints may follow.
+  }
   replica_.on(from, std::move(put), {now, wall_now}, outbox);
 }
 
@@ -668,6 +675,7 @@ void Life::on_tick(Time now) {
   reads_.on_tick(now);
   committer_.on_tick(now);
   pins_.on_tick(now);
+  coordinator_.environment().gaps.on_tick(now);
   MessageOutbox outbox;
   const Moment moment = this->moment();
   for (ProtocolCore* core : cores_) {

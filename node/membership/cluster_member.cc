@@ -279,6 +279,7 @@ void ClusterMember::on_greeted_by(const PeerHello& hello) {
 void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
   detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
   clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
+  if (view_.is_older(welcome.node)) is_view_calm_ = false;
   // The time must be known before this node serves.
   if (greetings_.is_starting()) look_at_clock();
   greetings_.raise_generation(welcome.generation_known);
@@ -614,6 +615,16 @@ std::vector<Boot> ClusterMember::running_boots() const {
   return {boots.begin(), boots.end()};
 }
 
+std::vector<NodeId> ClusterMember::older_members() const {
+  std::vector<NodeId> older;
+  for (const Member& member : ring().description().members) {
+    const Features* features = greetings_.features_of(member);
+    if (features == nullptr || !features->contains(kFirstOwnerFeature)) older.push_back(member.node);
+  }
+  std::sort(older.begin(), older.end());
+  return older;
+}
+
 void ClusterMember::update_view() {
   ClusterView view;
   for (const NodeId node : others_) {
@@ -625,7 +636,9 @@ void ClusterMember::update_view() {
   std::sort(view.unreachable.begin(), view.unreachable.end());
   for (const NodeId node : view.unreachable) {
     if (links_.is_reachable(node)) view.silent.push_back(node);
+    if (detector_->answers_indirectly(node)) view.indirect.push_back(node);
   }
+  view.older = older_members();
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
   if (ring().description().features.contains(kAtomicWritesFeature)) view.running_boots = running_boots();

@@ -47,6 +47,10 @@ struct StaleAnswer<ForwardedRequest> {
   using Type = ForwardedReply;
 };
 template <>
+struct StaleAnswer<UpdatesAnnounced> {
+  using Type = UpdatesAcknowledged;
+};
+template <>
 struct StaleAnswer<RegisterPrepare> {
   using Type = RegisterPromise;
 };

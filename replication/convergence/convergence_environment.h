@@ -36,6 +36,8 @@ struct ConvergenceSettings {
   bool is_first_boot = true;  // of its data directory
   // It is called after each round that helps to fill a partition (replication/consistent/promises.h).
   std::function<void(Partition)> raise_fence = {};
+  // It is called when a pull of all that is shared with the source has ended well.
+  std::function<void(NodeId source, Time began)> on_round_completed = {};
   const BucketSizes* bucket_sizes = nullptr;                  // for the TransferReport
   const GroupsByLeaf* group_names = nullptr;                  // for the TransferReport
   std::function<void(TransferReport&)> complete_report = {};  // It adds the work of other cores.

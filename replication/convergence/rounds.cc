@@ -317,6 +317,8 @@ void Rounds::count(const Pull& pull, Moment moment) {
     source.failures = 0;
     source.problem.clear();
     source.last_complete = pull.began();
+    if (const auto& on_completed = environment_.settings.on_round_completed)
+      on_completed(pull.source(), pull.began());
     if (pull.partitions() > 0) source.was_pulled = true;
     source.counter = pull.source_counter();
     source.life = pull.source_life();

@@ -104,11 +104,14 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
   }
   if (Status room = check_room(load(arrival), bytes_of(put)); !room.ok() && !finishes_atomic_write(put))
     return environment_.refuse(arrival, put, place.tag, std::move(room), outbox);
-  // Conditions are exact, and counters have no siblings, as long as one owner stamps all updates of a key.
-  std::optional<NodeId> first =
-      is_forwarded ? view.self() : view.first_owner(place.partition, scope.site, declined);
-  const bool is_first = first == view.self();
-  const bool needs_first_owner = put.traits().stamped_by == StampedBy::kFirstOwner ||
+  // Conditions are exact, and no update undoes another write, as long as one owner stamps all writes of a
+  // key.
+  std::optional<RingView::Route> first =
+      is_forwarded ? RingView::Route{view.self()} : route_to_first_owner(bucket, place, scope, declined);
+  const bool is_first = first && first->owner == view.self();
+  bool takes_updates = !is_first && puts_.takes_updates(bucket.stored_name());
+  if (planted(Plant::kPutAtAnyOwner)) takes_updates = false;
+  const bool needs_first_owner = takes_updates || put.traits().stamped_by == StampedBy::kFirstOwner ||
                                  arrival.is_for_typed_value || bucket.is_consistent() || !declined.empty();
   if (is_first || (is_owner && !needs_first_owner)) {
     refused = check_may_stamp(put, bucket, place, scope);
@@ -128,7 +131,7 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
     if (planted(Plant::kRefuseWhenFull)) tries_next = false;
     if (!tries_next) return environment_.refuse(arrival, put, place.tag, std::move(refused), outbox);
     declined.push_back(view.self());
-    first = view.first_owner(place.partition, scope.site, declined);
+    first = route_to_first_owner(bucket, place, scope, declined);
   }
   if (first) return forwards_.start(arrival, {.body = std::move(put)}, *first, std::move(declined), outbox);
   if (refused.ok()) {
@@ -137,6 +140,16 @@ void Coordinator::route(const Arrival& arrival, ClientPut&& put, const BucketDes
                               " can be reached; nothing was written"));
   }
   environment_.refuse(arrival, put, place.tag, std::move(refused), outbox);
+}
+
+// A consistent bucket needs no relay, because its registers are safe with two proposers.
+std::optional<RingView::Route> Coordinator::route_to_first_owner(const BucketDescription& bucket,
+                                                                 const Place& place, RequestScope scope,
+                                                                 const std::vector<NodeId>& declined) const {
+  const RingView& view = environment_.view;
+  if (!bucket.is_consistent()) return view.route_to_first_owner(place.partition, scope.site, declined);
+  const std::optional<NodeId> first = view.first_owner(place.partition, scope.site, declined);
+  return first ? std::optional(RingView::Route{*first}) : std::nullopt;
 }
 
 Status Coordinator::check_may_stamp(const ClientPut& put, const BucketDescription& bucket, const Place& place,
@@ -153,11 +166,23 @@ void Coordinator::forward(const Arrival& arrival, ClientRequest request, NodeId 
   Status status = check_room(load(arrival), 0);
   if (status.ok() && !environment_.view.answers(to)) status = environment_.view.unreachable(to);
   if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
-  forwards_.start(arrival, std::move(request), to, {}, outbox);
+  forwards_.start(arrival, std::move(request), {to}, {}, outbox);
+}
+
+void Coordinator::relay(const Arrival& arrival, ClientPut&& put, NodeId owner, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  const bool is_other_member =
+      owner != view.self() && view.ring().description().find_member(owner) != nullptr;
+  Status status = check_room(load(arrival), bytes_of(put));
+  if (status.ok() && !(is_other_member && view.is_reachable(owner))) status = view.unreachable(owner);
+  if (!status.ok()) return environment_.answer(arrival.requester, refusal(std::move(status)), outbox);
+  forwards_.relay(arrival, std::move(put), owner, outbox);
 }
 
 void Coordinator::on(const Arrival& arrival, ForwardedRequest request, MessageOutbox& outbox) {
-  if (auto* put = std::get_if<ClientPut>(&request.body.body)) return on(arrival, std::move(*put), outbox);
+  auto* put = std::get_if<ClientPut>(&request.body.body);
+  if (put != nullptr && request.relay_to) return relay(arrival, std::move(*put), request.relay_to, outbox);
+  if (put != nullptr) return on(arrival, std::move(*put), outbox);
   environment_.answer(arrival.requester,
                       refusal(invalid_argument("only puts are forwarded to the owner of a key")), outbox);
 }
@@ -459,6 +484,7 @@ void Coordinator::on(ReplicaScanReply reply, Moment moment, MessageOutbox& outbo
 void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbox) {
   environment_.view.set_ring(ring);
   environment_.operations.forget_who_acknowledged();
+  environment_.gaps.on_ring();
   puts_.on_ring(moment, outbox);
   gets_.on_ring(moment, outbox);
   shared_gets_.advance(moment, outbox);
@@ -469,19 +495,26 @@ void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
 }
 
 void Coordinator::set_view(const ClusterView& view, Moment moment, MessageOutbox& outbox) {
+  environment_.gaps.on_view(view, moment.now);
   environment_.view.set_view(view);
   puts_.on_view(moment, outbox);
   gets_.on_view(moment, outbox);
   shared_gets_.advance(moment, outbox);
   scans_.on_view(moment, outbox);
-  forwards_.on_view(moment.now, outbox);
+  for (const ReturnedPut& returned : forwards_.on_view(moment.now, outbox))
+    take_back(returned, moment, outbox);
 }
 
 void Coordinator::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
-  puts_.on_link_restored(node, outbox);
+  environment_.gaps.note_gap(node, moment.now);
+  puts_.on_link_restored(node, moment, outbox);
   gets_.on_link_restored(node, outbox);
   scans_.on_link_restored(node, outbox);
   forwards_.on_link_restored(node, moment.now, outbox);
+}
+
+void Coordinator::on_boot(NodeId node, Moment moment, MessageOutbox& outbox) {
+  puts_.on_boot(node, moment, outbox);
 }
 
 void Coordinator::tick(Moment moment, MessageOutbox& outbox) {

@@ -3,8 +3,8 @@
 // request is answered once, by its deadline.
 //
 // Any node takes any request. A put that this node may not stamp, since it is no owner of the key, goes to
-// the first owner in its scope that can be reached. So does an update or a write of a consistent bucket, even
-// from another owner, and a put without a context whose key turns out to hold a counter, hash or set.
+// the first owner in its scope that can be reached. So does every write of a consistent bucket or of a bucket
+// that takes updates, even from another owner.
 // An owner with a full or stalled disk hands its puts on too. Everything else is coordinated here.
 //
 // A core: no I/O, no clock of its own. Loop thread.
@@ -66,6 +66,7 @@ class Coordinator final : public ProtocolCore {
 
   // What was sent to the node before may be lost: what is unanswered is sent again.
   void on_link_restored(NodeId node, Moment, MessageOutbox& outbox) override;
+  void on_boot(NodeId node, Moment moment, MessageOutbox& outbox) override;
 
   // While the disk is nearly full this node stamps only deletes. A put fails with this reason if no other
   // owner takes it.
@@ -100,6 +101,15 @@ class Coordinator final : public ProtocolCore {
   // `arrival.requester` names that node and its number of the request.
   void on(const Arrival& arrival, ForwardedRequest request, MessageOutbox& outbox);
   void on(ForwardedReply reply, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, const ForwardProbe& probe, Moment moment, MessageOutbox& outbox) {
+    forwards_.on(from, probe, moment.now, outbox);
+  }
+  void on(NodeId from, const UpdatesAnnounced& announced, Moment, MessageOutbox& outbox) {
+    puts_.on(from, announced, outbox);
+  }
+  void on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox) {
+    puts_.on(acknowledged, moment, outbox);
+  }
 
   void on(PutStamped stamped, Moment moment, MessageOutbox& outbox);
   void on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox);
@@ -145,6 +155,10 @@ class Coordinator final : public ProtocolCore {
   // The owners in `declined` have refused to stamp the put, the last of them with `refused`.
   void route(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              RequestScope scope, std::vector<NodeId> declined, Status refused, MessageOutbox& outbox);
+  std::optional<RingView::Route> route_to_first_owner(const BucketDescription& bucket, const Place& place,
+                                                      RequestScope scope,
+                                                      const std::vector<NodeId>& declined) const;
+  void relay(const Arrival& arrival, ClientPut&& put, NodeId owner, MessageOutbox& outbox);
   Status check_may_stamp(const ClientPut& put, const BucketDescription& bucket, const Place& place,
                          RequestScope scope) const;
   void hand_on_again(const Arrival& arrival, const Forwards::Returned& returned, MessageOutbox& outbox);

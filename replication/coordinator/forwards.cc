@@ -9,38 +9,89 @@
 
 namespace ringkv {
 
-void Forwards::start(const Arrival& arrival, ClientRequest request, NodeId to, std::vector<NodeId> full,
-                     MessageOutbox& outbox) {
-  Forward forward{.requesters = {arrival.requester},
-                  .request = std::move(request),
-                  .to = to,
-                  .started = arrival.now,
-                  .deadline = arrival.deadline,
-                  .epoch = environment_.view.ring().epoch(),
-                  .full = std::move(full)};
+void Forwards::start(const Arrival& arrival, ClientRequest request, RingView::Route route,
+                     std::vector<NodeId> full, MessageOutbox& outbox) {
   const RequestNumber number = environment_.numbers.next();
-  environment_.numbers.wake(number, forward.deadline);
-  if (auto* put = std::get_if<ClientPut>(&forward.request.body)) {
+  if (auto* put = std::get_if<ClientPut>(&request.body)) {
     environment_.statistics.count_forwarded();
-    forward.held_bytes = bytes_of(*put);
-    Backlog& backlog = targets_.try_emplace(to, Target{.heard_at = arrival.now}).first->second.backlog;
-    ++backlog.writes;
-    backlog.bytes += forward.held_bytes;
     // This node's table says that it hasn't been sent anywhere: for its target it is a first try.
     put->first_tried = {};
     if (put->operation) {
       environment_.operations.begin(scoped_operation(*put),
                                     {.request = number, .key = key_tag_of(put->bucket, put->key)},
-                                    forward.deadline);
+                                    arrival.deadline);
     }
   }
-  environment_.held_bytes += forward.held_bytes;
-  send(number, forward, outbox);
+  add(number,
+      {.requesters = {arrival.requester},
+       .request = std::move(request),
+       .to = route.relay ? route.relay : route.owner,
+       .relay_to = route.relay ? route.owner : NodeId(),
+       .started = arrival.now,
+       .deadline = arrival.deadline,
+       .full = std::move(full)},
+      outbox);
+}
+
+void Forwards::relay(const Arrival& arrival, ClientPut&& put, NodeId owner, MessageOutbox& outbox) {
+  add(environment_.numbers.next(),
+      {.requesters = {arrival.requester},
+       .request = {.body = std::move(put)},
+       .to = owner,
+       .is_for_other = true,
+       .started = arrival.now,
+       .deadline = arrival.deadline},
+      outbox);
+}
+
+void Forwards::add(RequestNumber number, Forward forward, MessageOutbox& outbox) {
+  forward.epoch = environment_.view.ring().epoch();
+  environment_.numbers.wake(number, forward.deadline);
+  if (const ClientPut* put = forward.put()) {
+    const Time now = forward.started;
+    Target& target = targets_.try_emplace(forward.to, Target{.heard_at = now, .alive_at = now}).first->second;
+    forward.held_bytes = bytes_of(*put);
+    environment_.held_bytes += forward.held_bytes;
+    ++target.backlog.writes;
+    target.backlog.bytes += forward.held_bytes;
+    forward.is_held_back = must_hold_back(forward, target);
+    if (forward.is_held_back) target.held_back.insert(number);
+    if (forward.is_held_back && now >= target.next_probe_at) {
+      target.next_probe_at = now + kProbePause;
+      outbox.send(forward.to, ForwardProbe());
+    }
+  }
+  if (!forward.is_held_back) send(number, forward, outbox);
   forwards_.emplace(number, std::move(forward));
 }
 
+// An atomic write settles the outcomes of its steps by itself.
+bool Forwards::must_hold_back(const Forward& forward, const Target& target) const {
+  const RingView& view = environment_.view;
+  if (planted(Plant::kForwardToSilentOwner)) return false;
+  if (forward.is_for_other || forward.put()->step || view.cluster_view().is_older(forward.to)) return false;
+  return forward.started > target.alive_at + kSilence + 3 * view.round_trip(forward.to);
+}
+
+void Forwards::on(NodeId from, const ForwardProbe& probe, Time now, MessageOutbox& outbox) {
+  if (!probe.is_answer) return outbox.send(from, ForwardProbe{.is_answer = true});
+  if (const auto target = targets_.find(from); target != targets_.end())
+    on_alive(target->second, now, outbox);
+}
+
+void Forwards::on_alive(Target& target, Time now, MessageOutbox& outbox) {
+  target.alive_at = now;
+  target.next_probe_at = now;
+  for (const RequestNumber number : std::exchange(target.held_back, {})) {
+    Forward& held = forwards_.at(number);
+    if (now >= held.deadline) continue;  // Its alarm refuses it.
+    held.is_held_back = false;
+    send(number, held, outbox);
+  }
+}
+
 void Forwards::send(RequestNumber number, const Forward& forward, MessageOutbox& outbox) const {
-  outbox.send(forward.to, ForwardedRequest{number, forward.request, forward.deadline});
+  outbox.send(forward.to, ForwardedRequest{number, forward.request, forward.deadline, forward.relay_to});
 }
 
 bool Forwards::add_requester(RequestNumber request, const Requester& requester) {
@@ -69,9 +120,10 @@ Forwards::Forward Forwards::take(RequestNumber number) {
   Forward forward = std::move(forwards_.extract(number).mapped());
   environment_.held_bytes -= forward.held_bytes;
   if (forward.put() == nullptr) return forward;
-  Backlog& backlog = targets_.at(forward.to).backlog;
-  backlog.bytes -= forward.held_bytes;
-  if (--backlog.writes == 0) targets_.erase(forward.to);
+  Target& target = targets_.at(forward.to);
+  target.held_back.erase(number);
+  target.backlog.bytes -= forward.held_bytes;
+  if (--target.backlog.writes == 0) targets_.erase(forward.to);
   return forward;
 }
 
@@ -79,7 +131,22 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, M
   const auto at = forwards_.find(reply.request);
   if (at == forwards_.end()) return std::nullopt;  // already answered
   Forward& forward = at->second;
-  if (forward.put() != nullptr) targets_.at(forward.to).heard_at = now;
+  if (forward.put() != nullptr) {
+    Target& target = targets_.at(forward.to);
+    target.heard_at = now;
+    on_alive(target, now, outbox);
+  }
+  if (forward.is_for_other) {
+    finish(reply.request, reply.reply, outbox);
+    return std::nullopt;
+  }
+  const Status& status = reply.reply.status;
+  const bool has_relay_lost_it =
+      forward.relay_to && status.code() == StatusCode::kUnknownOutcome && !reply.reply.boot;
+  if (has_relay_lost_it) {
+    lose(reply.request, unavailable(status.message()), now, outbox);
+    return std::nullopt;
+  }
   if (forward.resent && outcome_of(reply.reply.status) == OperationTable::Outcome::kRefused) {
     lose(reply.request, unavailable(cat("the repeated request got: ", reply.reply.status.message())), now,
          outbox);
@@ -96,12 +163,13 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, M
     send(reply.request, forward, outbox);
     return std::nullopt;
   }
-  const Status& status = reply.reply.status;
-  const bool has_declined =
-      status.code() == StatusCode::kOutOfSpace || status.reason() == StatusReason::kCannotPropose;
+  // An owner behind a cut link may be out of the relay's reach too, or may reach too few owners itself.
+  const bool has_declined = status.code() == StatusCode::kOutOfSpace ||
+                            status.reason() == StatusReason::kCannotPropose ||
+                            (forward.relay_to && status.code() == StatusCode::kUnavailable);
   if (has_declined && forward.put() != nullptr) {
     std::vector<NodeId> full = std::move(forward.full);
-    full.push_back(forward.to);
+    full.push_back(forward.relay_to ? forward.relay_to : forward.to);
     if (environment_.view.ring().epoch() != forward.epoch) full.clear();
     Returned returned = take_back(reply.request);
     returned.full = std::move(full);
@@ -120,7 +188,7 @@ std::vector<Forwards::Returned> Forwards::on_ring(MessageOutbox& outbox) {
   std::vector<Returned> returned;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     Forward& forward = forwards_.at(number);
-    if (!forward.refused) continue;
+    if (!forward.refused && !forward.is_held_back) continue;
     if (forward.put() != nullptr) {
       returned.push_back(take_back(number));
     } else {
@@ -151,7 +219,7 @@ void Forwards::finish(RequestNumber number, const ClientReply& reply, MessageOut
       outbox.send(environment_.settings.self, ClientAnswer{requester, reply});
     }
   }
-  if (forward.put() == nullptr || !forward.put()->operation) return;
+  if (forward.put() == nullptr || !forward.put()->operation || forward.is_for_other) return;
   environment_.operations.decide(scoped_operation(*forward.put()), outcome_of(reply.status), 0, reply.seen);
   environment_.operations.keep_outcome(scoped_operation(*forward.put()), reply.outcome);
 }
@@ -164,7 +232,14 @@ void Forwards::lose(RequestNumber number, const Status& why, Time now, MessageOu
   reply.boot = environment_.settings.boot;
   reply.status = unavailable(why.message());
   reply.timing = {.forward = now - forward.started, .last_owner = forward.to};
-  if (const ClientPut* put = forward.put(); put != nullptr && !forward.refused) {
+  const ClientPut* put = forward.put();
+  if (forward.is_for_other) {
+    reply.status = unknown_outcome(why.message());
+    reply.boot = {};  // This boot keeps no record of the operation, so no retry may name it.
+  } else if (forward.is_held_back) {
+    reply.status =
+        unavailable(cat("key ", display_key(put->key), ": ", why.message(), "; nothing was written"));
+  } else if (put != nullptr && !forward.refused) {
     reply.status = unknown_outcome_of(
         *put, environment_.settings.boot,
         cat("it was forwarded to ", environment_.view.name_of(forward.to), ", and ", why.message()));
@@ -174,17 +249,23 @@ void Forwards::lose(RequestNumber number, const Status& why, Time now, MessageOu
 
 // A paused owner still stamps a put until its deadline. If the client were answered earlier, that put could
 // overwrite its next one. A late step of an atomic write does no such harm.
-void Forwards::on_view(Time now, MessageOutbox& outbox) {
+std::vector<Forwards::Returned> Forwards::on_view(Time now, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
+  std::vector<Returned> returned;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     const Forward& forward = forwards_.at(number);
     const NodeId to = forward.to;
+    if (forward.is_held_back) {
+      returned.push_back(take_back(number));
+      continue;
+    }
     bool may_be_stamped =
         forward.put() != nullptr && !forward.put()->step && !forward.refused && view.is_silent(to);
     if (planted(Plant::kAbandonSilentOwner)) may_be_stamped = false;
     if (may_be_stamped) continue;
     if (!view.answers(to)) lose(number, view.unreachable(to), now, outbox);
   }
+  return returned;
 }
 
 // A put may have arrived. Sent again it says that it was tried before, so that a life that doesn't know it
@@ -192,9 +273,9 @@ void Forwards::on_view(Time now, MessageOutbox& outbox) {
 void Forwards::on_link_restored(NodeId node, Time now, MessageOutbox& outbox) {
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     Forward& forward = forwards_.at(number);
-    if (forward.to != node || forward.refused) continue;
+    if (forward.to != node || forward.refused || forward.is_held_back) continue;
     auto* put = std::get_if<ClientPut>(&forward.request.body);
-    if (put != nullptr && !put->operation) {
+    if (put != nullptr && (!put->operation || forward.is_for_other)) {
       lose(number, unavailable(cat("the connection to ", environment_.view.name_of(node), " was lost")), now,
            outbox);
       continue;
@@ -203,6 +284,9 @@ void Forwards::on_link_restored(NodeId node, Time now, MessageOutbox& outbox) {
     forward.resent = put != nullptr;
     send(number, forward, outbox);
   }
+  // The probe may have been lost too.
+  if (const auto target = targets_.find(node); target != targets_.end())
+    on_alive(target->second, now, outbox);
 }
 
 void Forwards::expire(RequestNumber request, Time now, MessageOutbox& outbox) {

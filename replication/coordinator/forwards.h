@@ -3,9 +3,15 @@
 //
 // A put is followed like one of this node's own: a retry waits for the same outcome. The outcome is unknown
 // when the connection to its target fails, or at its deadline.
+//
+// An owner that has frozen would make that the fate of all writes until its failure is detected. So while an
+// owner leaves writes unanswered, further ones are *held back*, and it gets a probe. They leave when it
+// answers anything, and are routed anew when it can't be reached any more.
 #pragma once
 
+#include <chrono>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -16,11 +22,19 @@ namespace ringkv {
 
 class Forwards {
  public:
+  // Writes are held back after this silence, and a few round trips.
+  static constexpr Duration kSilence = std::chrono::milliseconds(10);
+  // A probe can get lost, so a further write that is held back after this time sends another.
+  static constexpr Duration kProbePause = std::chrono::milliseconds(200);
+
   explicit Forwards(RequestEnvironment& environment) : environment_(environment) {}
 
   // The request was checked, and there is room for it. `full`: owners that had none.
-  void start(const Arrival& arrival, ClientRequest request, NodeId to, std::vector<NodeId> full,
+  void start(const Arrival& arrival, ClientRequest request, RingView::Route route, std::vector<NodeId> full,
              MessageOutbox& outbox);
+  // Passes another member's write on, and the reply back. That member follows the write, and this one decides
+  // nothing about it.
+  void relay(const Arrival& arrival, ClientPut&& put, NodeId owner, MessageOutbox& outbox);
 
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);
@@ -31,7 +45,9 @@ class Forwards {
   std::optional<Returned> on(ForwardedReply reply, Time now, MessageOutbox& outbox);
   std::vector<Returned> on_ring(MessageOutbox& outbox);
 
-  void on_view(Time now, MessageOutbox& outbox);
+  std::vector<Returned> on_view(Time now, MessageOutbox& outbox);
+
+  void on(NodeId from, const ForwardProbe& probe, Time now, MessageOutbox& outbox);
   void on_link_restored(NodeId node, Time now, MessageOutbox& outbox);
   void expire(RequestNumber request, Time now, MessageOutbox& outbox);
   void fail_all(const Status& why, Time now, MessageOutbox& outbox);
@@ -52,11 +68,14 @@ class Forwards {
     std::vector<Requester> requesters;
     ClientRequest request;
     NodeId to;
+    NodeId relay_to = {};       // as in ForwardedRequest
+    bool is_for_other = false;  // This node is the relay.
     Time started;
     Time deadline;
     uint64_t epoch = 0;    // by which it was routed
     bool refused = false;  // by a newer ring: nothing was done, and that ring is on its way here
     bool resent = false;   // a put that its target may have taken before, whatever it says now
+    bool is_held_back = false;
     std::vector<NodeId> full;
     size_t held_bytes = 0;
 
@@ -66,8 +85,14 @@ class Forwards {
   struct Target {
     Backlog backlog;
     Time heard_at;  // or when the backlog began
+    Time alive_at;  // This is the same, but the answer to a probe counts too.
+    Time next_probe_at = {};
+    std::set<RequestNumber> held_back = {};
   };
 
+  void add(RequestNumber number, Forward forward, MessageOutbox& outbox);
+  bool must_hold_back(const Forward& forward, const Target& target) const;
+  void on_alive(Target& target, Time now, MessageOutbox& outbox);
   Forward take(RequestNumber number);
   void send(RequestNumber number, const Forward& forward, MessageOutbox& outbox) const;
   Returned take_back(RequestNumber number);

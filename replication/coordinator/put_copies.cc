@@ -172,6 +172,9 @@ bool PutCopies::has_hint(const Slot& slot) const {
 }
 
 bool PutCopies::is_filled(const Slot& slot) const {
+  bool is_awaited = slot.state == OwnerState::kAwaited && awaits_slow_owners_;
+  if (planted(Plant::kCountHintOfSlowOwner)) is_awaited = false;
+  if (is_awaited) return false;
   return slot.state == OwnerState::kHolds ||
          std::any_of(slot.keepers.begin(), slot.keepers.end(), [&](const Keeper& keeper) {
            if (planted(Plant::kOwnHintCounts)) return keeper.state == KeeperState::kKeeps;

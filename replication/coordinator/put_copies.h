@@ -8,6 +8,9 @@
 // the coordinator does; that fills no slot, since its own copy is one already. Nobody stands in for the
 // coordinator itself: its copy is on its way to its disk.
 //
+// Reads don't see hints. A hint for an owner that is only slow therefore fills its slot only once the put has
+// waited for half of its timeout.
+//
 // A stand-in is always in its owner's site. A local put has a slot for every owner too, but only those of its
 // site count.
 //
@@ -60,6 +63,9 @@ class PutCopies {
   // Who can't be reached is given up, but counts if it acknowledges the record after all. Returns the owners
   // among them.
   std::vector<NodeId> on_view(const RingView& view);
+
+  // From now on, the hints for owners that are only slow count too.
+  void stop_waiting_for_slow_owners() { awaits_slow_owners_ = false; }
 
   // Whom to ask now to keep hints, and for whom. With `at_once` for those owners too that may yet acknowledge
   // it in time.
@@ -117,6 +123,7 @@ class PutCopies {
   NodeId self_;
   Rules rules_;
   Time sent_;
+  bool awaits_slow_owners_ = true;
   std::vector<Slot> slots_;  // in preference order, those of the present list first
   std::vector<NodeId> held_by_;
 };

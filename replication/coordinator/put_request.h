@@ -21,6 +21,14 @@ namespace ringkv {
 
 class PutRequest {
  public:
+  // What a write without a context replaces, if it reads first.
+  enum class Replaces : uint8_t {
+    kWhatWasRead,
+    kAlsoOwnCopy,  // It also replaces all that the replica holds at the stamp.
+    // This is the same for a blind put, which goes on even if the read fails.
+    kOwnCopyAndWhatCanBeRead,
+  };
+
   struct Asked {
     std::string bucket;
     std::string key;
@@ -36,6 +44,7 @@ class PutRequest {
     uint64_t api_token = 0;  // the operation's
     RequestScope scope = {};
     bool is_run = false;  // `key` and `place` are then those of its first key.
+    Replaces replaces = Replaces::kWhatWasRead;
   };
 
   // It asks owners what there is to replace; nothing has been stamped.
@@ -49,6 +58,7 @@ class PutRequest {
   struct Updating {
     StampPut stamp;
     StampUpdate update;
+    bool is_announcing = false;  // The read has not begun (replication/coordinator/updated_buckets.h).
   };
   // The own replica has been asked, and may have stamped it.
   struct Stamping {};
@@ -105,6 +115,12 @@ class PutRequest {
   const Asked& asked() const { return asked_; }
   const std::vector<Requester>& requesters() const { return requesters_; }
   Time started() const { return started_; }
+  // No step waits beyond this time for something that the write can do without.
+  Time half_time() const { return started_ + (asked_.deadline - started_) / 2; }
+
+  // It was under way when this node learned that its bucket takes updates.
+  void mark_as_earlier() { is_earlier_ = true; }
+  bool take_earlier_mark() { return std::exchange(is_earlier_, false); }
 
  private:
   Asked asked_;
@@ -116,6 +132,7 @@ class PutRequest {
   std::unique_ptr<ClientPut> original_;
   std::string outcome_;
   bool unchanged_ = false;
+  bool is_earlier_ = false;
 };
 
 }  // namespace ringkv

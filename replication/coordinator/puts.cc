@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/plants.h"
 #include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
@@ -13,6 +14,7 @@
 namespace ringkv {
 namespace {
 
+using Replaces = PutRequest::Replaces;
 using Reading = PutRequest::Reading;
 using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
@@ -20,6 +22,18 @@ using Replicating = PutRequest::Replicating;
 
 bool reads_versions(const ClientPut& put) {
   return put.read_first || put.traits().read_first == ReadFirst::kVersions;
+}
+
+Replaces replacing_of(const ClientPut& put, bool takes_updates) {
+  if (!reads_versions(put)) return Replaces::kOwnCopyAndWhatCanBeRead;
+  if (planted(Plant::kKeepUnreadUpdate)) return Replaces::kWhatWasRead;
+  // An update that comes after the read writes the old value anew, which would survive as a sibling.
+  return takes_updates ? Replaces::kAlsoOwnCopy : Replaces::kWhatWasRead;
+}
+
+bool is_announcing(const PutRequest& put) {
+  const auto* updating = std::get_if<Updating>(&put.stage());
+  return updating != nullptr && updating->is_announcing;
 }
 
 RequestTiming timing_of(const PutRequest& put, NodeId self, Time now) {
@@ -53,8 +67,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
       !status.ok())
     return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
 
-  const OnTyped on_typed = typed_rule_for(put, stamps_updates);
-  auto original = on_typed == OnTyped::kDecline ? std::make_unique<ClientPut>(put) : nullptr;
+  const bool declines_typed = !stamps_updates && may_meet_typed_value(put);
+  auto original = declines_typed ? std::make_unique<ClientPut>(put) : nullptr;
   const size_t bytes = bytes_of(put);
   Result<StampDraft> draft = draft_stamp(put, {arrival,
                                                bucket,
@@ -64,7 +78,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                                environment_.settings.programs,
                                                {view.ring().partitions(), environment_.settings.token}});
   if (!draft.ok()) return environment_.refuse(arrival, put, place.tag, draft.status(), outbox);
-  draft->stamp.on_typed = on_typed;
+  draft->stamp.declines_typed = declines_typed;
 
   environment_.held_bytes += bytes;
   const RequestNumber request =
@@ -82,7 +96,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
                                   .api_token = put.token,
                                   .scope = scope,
-                                  .is_run = put.is_run()},
+                                  .is_run = put.is_run(),
+                                  .replaces = replacing_of(put, takes_updates(draft->stamp.bucket))},
                 arrival.now);
   puts_.at(request).original() = std::move(original);
   wake_at(request, arrival.deadline);
@@ -95,23 +110,63 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   const Moment moment{arrival.now, arrival.wall_now};
   if (put.is_run()) return stamp_run(request, std::move(draft->run), moment, outbox);
   if (draft->update) return start_update(request, *std::move(draft), alone, moment, outbox);
-  if (!alone && !put.context && reads_versions(put))
+  if (!alone && !put.context &&
+      (reads_versions(put) || may_lack_writes(*targets, scope.default_w(bucket), arrival.now)))
     return read_first(request, std::move(draft->stamp), moment, outbox);
   stamp(request, std::move(draft->stamp), moment, outbox);
 }
 
-OnTyped Puts::typed_rule_for(const ClientPut& put, bool stamps_updates) const {
-  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner) return OnTyped::kAsUsual;
+// `w` is the bucket's default.
+bool Puts::may_lack_writes(const WriteTargets& targets, uint32_t w, Time now) const {
+  if (planted(Plant::kStampBehindBlindly)) return false;
+  const std::vector<NodeId>& owners = targets.lists.present;
+  return !environment_.settings.replica->is_complete(targets.partition) ||
+         environment_.gaps.may_lack_writes(owners, *quorum_for("w", 0, w, owners.size()), now);
+}
+
+void Puts::on(NodeId from, const UpdatesAnnounced& announced, MessageOutbox& outbox) {
+  if (environment_.view.ring().description().find_stored_bucket(announced.bucket) == nullptr) return;
+  if (!takes_updates(announced.bucket)) {
+    size_t earlier_writes = 0;
+    for (const RequestNumber request : puts_.numbers()) {
+      PutRequest& put = puts_.at(request);
+      if (put.asked().bucket != announced.bucket || put.is_answered() || is_announcing(put)) continue;
+      put.mark_as_earlier();
+      ++earlier_writes;
+    }
+    updated_buckets_.add(announced.bucket, earlier_writes);
+  }
+  updated_buckets_.on(from, announced, outbox);
+}
+
+void Puts::on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox) {
+  updated_buckets_.on(acknowledged);
+  resume_updates(moment, outbox);
+}
+
+void Puts::resume_updates(Moment moment, MessageOutbox& outbox) {
+  for (const RequestNumber request : puts_.numbers()) {
+    if (is_announcing(puts_.at(request))) read_for_update(request, moment, outbox);
+  }
+}
+
+void Puts::note_end(PutRequest& put, MessageOutbox& outbox) {
+  environment_.held_bytes -= put.asked().held_bytes;
+  if (put.take_earlier_mark()) updated_buckets_.on_earlier_write_ended(put.asked().bucket, outbox);
+}
+
+bool Puts::may_meet_typed_value(const ClientPut& put) const {
+  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner) return false;
   // A read may bring the first typed value, together with the ring that allows it.
-  if (!reads_versions(put) && !environment_.view.ring().description().features.contains(kTypedValuesFeature))
-    return OnTyped::kAsUsual;
-  return stamps_updates ? OnTyped::kReplaceAll : OnTyped::kDecline;
+  return reads_versions(put) || environment_.view.ring().description().features.contains(kTypedValuesFeature);
 }
 
 void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                         MessageOutbox& outbox) {
-  if (!alone)
-    return read_for_update(request, {std::move(draft.stamp), *std::move(draft.update)}, moment, outbox);
+  if (!alone) {
+    puts_.at(request).stage() = Updating{std::move(draft.stamp), *std::move(draft.update)};
+    return read_for_update(request, moment, outbox);
+  }
   draft.stamp.update = std::make_shared<const StampUpdate>(*std::move(draft.update));
   stamp(request, std::move(draft.stamp), moment, outbox);
 }
@@ -126,10 +181,17 @@ void Puts::enter_operation(RequestNumber request) {
   }
 }
 
-void Puts::read_for_update(RequestNumber request, Updating updating, Moment moment, MessageOutbox& outbox) {
+void Puts::read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
-  put.stage() = std::move(updating);
   const PutRequest::Asked& asked = put.asked();
+  const std::vector<NodeId> owners = environment_.view.owners_of(asked.place.partition, asked.scope.site);
+  const Time reads_at =
+      std::min(updated_buckets_.announce(asked.bucket, owners, moment.now, outbox), put.half_time());
+  std::get<Updating>(put.stage()).is_announcing = moment.now < reads_at;
+  if (moment.now < reads_at) {
+    puts_.wake_by(request, reads_at);  // Any earlier alarm leads here again.
+    return;
+  }
   gets_.start({},
               {.purpose = ForUpdate{request},
                .bucket = asked.bucket,
@@ -174,6 +236,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Moment moment, Mess
   CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, scope.default_r(*bucket), owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
+  if (put.asked().replaces == Replaces::kOwnCopyAndWhatCanBeRead) wake_at(request, put.half_time());
   for (const NodeId owner : owners) {
     if (view.is_reachable(owner)) {
       ask(owner, request, put, outbox);
@@ -212,7 +275,7 @@ void Puts::stamp_run(RequestNumber request, std::vector<StampPut> stamps, Moment
 
 void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest put = puts_.take(request);
-  environment_.held_bytes -= put.asked().held_bytes;
+  note_end(put, outbox);
   ReturnedPut returned{.requesters = put.requesters(),
                        .put = std::move(*put.original()),
                        .deadline = put.asked().deadline,
@@ -258,7 +321,10 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
   PutRequest& put = puts_.at(request);
   auto& reading = std::get<Reading>(put.stage());
   const Quorum& answers = reading.answers;
-  if (!answers.possible()) {
+  const Replaces replaces = put.asked().replaces;
+  const bool gives_up_read = replaces == Replaces::kOwnCopyAndWhatCanBeRead &&
+                             (!answers.possible() || moment.now >= put.half_time());
+  if (!answers.possible() && !gives_up_read) {
     return finish(request,
                   refusal(unavailable(cat(
                       "key ", display_key(put.asked().key), ": ", answers.succeeded().size(), " of ",
@@ -266,18 +332,22 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
                       put.failures().text(environment_.view)))),
                   moment, outbox);
   }
-  if (!answers.reached()) return;
+  if (!answers.reached() && !gives_up_read) return;
   if (reading.has_seen_typed && put.original() != nullptr)
     return return_for_typed_value(request, moment, outbox);
   StampPut stamp = std::move(reading.stamp);
   reading.held.join(stamp.seen);
-  stamp.context = std::move(reading.held);
+  if (replaces == Replaces::kWhatWasRead) {
+    stamp.context = std::move(reading.held);
+  } else {
+    stamp.seen = std::move(reading.held);
+  }
   this->stamp(request, std::move(stamp), moment, outbox);
 }
 
 void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
-  environment_.held_bytes -= put.asked().held_bytes;
+  note_end(put, outbox);
   environment_.statistics.count(put.asked().counted_as, reply.status, moment.now - put.started());
   if (put.asked().operation) {
     environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
@@ -340,6 +410,7 @@ void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   for (const Time time : std::exchange(at->later_alarms(), {})) {
     if (time > moment.now) wake_at(request, time);
   }
+  if (is_announcing(*at)) return read_for_update(request, moment, outbox);
   if (std::holds_alternative<Updating>(at->stage())) return;  // its read ends by the same deadline
   if (moment.now < at->asked().deadline) return advance(request, moment, outbox);
   if (at->is_answered()) return end_lingering(request);
@@ -363,6 +434,7 @@ void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
 
 void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
+  updated_buckets_.on_ring();
   for (const RequestNumber old : puts_.numbers()) {
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
@@ -385,6 +457,7 @@ void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
     }
     replicate_anew(request, moment, outbox);
   }
+  resume_updates(moment, outbox);
 }
 
 void Puts::on_view(Moment moment, MessageOutbox& outbox) {
@@ -404,9 +477,17 @@ void Puts::on_view(Moment moment, MessageOutbox& outbox) {
     for (const NodeId owner : given_up) put.failures().add(owner, "can't be reached");
     advance(request, moment, outbox);
   }
+  resume_updates(moment, outbox);
 }
 
-void Puts::on_link_restored(NodeId node, MessageOutbox& outbox) const {
+void Puts::on_boot(NodeId node, Moment moment, MessageOutbox& outbox) {
+  updated_buckets_.on_boot(node);
+  resume_updates(moment, outbox);
+}
+
+void Puts::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
+  updated_buckets_.on_link_restored(node);
+  resume_updates(moment, outbox);
   for (const RequestNumber request : puts_.numbers()) {
     const PutRequest& put = puts_.at(request);
     if (const auto* reading = std::get_if<Reading>(&put.stage())) {

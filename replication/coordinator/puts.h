@@ -7,7 +7,8 @@
 // its hint cancelled, so that slow nodes alone leave no hints behind. Bounded: a put that doesn't fit any
 // more has its hints kept at once, and is forgotten.
 //
-// An update first waits for a read of its key. From its stamp on it is a put like any other.
+// An update first announces its bucket, and waits for a read of its key. From its stamp on it is a put like
+// any other.
 //
 // A run of imports is one put too (docs/internals/runs.md). It leaves no hints and never lingers. Its answer
 // waits a while for all owners that can be reached, because a slow one would otherwise fall ever further
@@ -20,12 +21,14 @@
 #include <vector>
 
 #include "base/slot_table.h"
+#include "replication/coordinator/admission.h"
 #include "replication/coordinator/hint_delays.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/reads/gets.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
 #include "replication/coordinator/stamp_draft.h"
+#include "replication/coordinator/updated_buckets.h"
 
 namespace ringkv {
 
@@ -45,6 +48,11 @@ class Puts {
   void start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
              RequestScope scope, bool stamps_updates, MessageOutbox& outbox);
 
+  // All writes of such a bucket belong to their keys' first owners. `bucket` is a stored name.
+  bool takes_updates(std::string_view bucket) const { return updated_buckets_.contains(bucket); }
+  void on(NodeId from, const UpdatesAnnounced& announced, MessageOutbox& outbox);
+  void on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox);
+
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);
   bool on(const ReplicaGetReply& reply, Moment moment, MessageOutbox& outbox);
@@ -62,7 +70,8 @@ class Puts {
   // By the new ring's lists, under new numbers: answers counted together are of one epoch.
   void on_ring(Moment moment, MessageOutbox& outbox);
   void on_view(Moment moment, MessageOutbox& outbox);
-  void on_link_restored(NodeId node, MessageOutbox& outbox) const;
+  void on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox);
+  void on_boot(NodeId node, Moment moment, MessageOutbox& outbox);
   void fail_all(const Status& why, Moment moment, MessageOutbox& outbox);
 
   size_t size() const { return puts_.size() - lingering_; }  // not answered yet
@@ -72,11 +81,13 @@ class Puts {
   void enter_operation(RequestNumber request);
   void wake_at(RequestNumber request, Time time);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
-  OnTyped typed_rule_for(const ClientPut& put, bool stamps_updates) const;
+  bool may_meet_typed_value(const ClientPut& put) const;
   void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                     MessageOutbox& outbox);
-  void read_for_update(RequestNumber request, PutRequest::Updating updating, Moment moment,
-                       MessageOutbox& outbox);
+  void read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void resume_updates(Moment moment, MessageOutbox& outbox);
+  bool may_lack_writes(const WriteTargets& targets, uint32_t w, Time now) const;
+  void note_end(PutRequest& put, MessageOutbox& outbox);
   void read_first(RequestNumber request, StampPut stamp, Moment moment, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void stamp(RequestNumber request, StampPut&& stamp, Moment moment, MessageOutbox& outbox);
@@ -118,6 +129,7 @@ class Puts {
   Gets& gets_;
   const OnReturned on_returned_;
   HintDelays hint_delays_{environment_.view, environment_.settings.hint_delay};
+  UpdatedBuckets updated_buckets_{environment_.view, environment_.numbers};
   SlotTable<PutRequest> puts_;
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;

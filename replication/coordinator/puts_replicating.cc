@@ -147,6 +147,11 @@ void Puts::ask_keepers(RequestNumber request, PutRequest& put, Moment moment, Me
     send_hint(hint, request, put, outbox);
     wake_at(request, moment.now + replicating.copies.keeper_delay(hint.keeper, environment_.view));
   }
+  if (moment.now >= put.half_time()) {
+    replicating.copies.stop_waiting_for_slow_owners();
+  } else if (!hints.empty()) {
+    wake_at(request, put.half_time());
+  }
 }
 
 bool Puts::on(const ReplicaPutAck& ack, Moment moment, MessageOutbox& outbox) {

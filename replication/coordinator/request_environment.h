@@ -8,6 +8,7 @@
 
 #include "base/requests/client_message.h"
 #include "replication/coordinator/operation_table.h"
+#include "replication/coordinator/replica_gaps.h"
 #include "replication/coordinator/request_statistics.h"
 #include "replication/protocol/arrival.h"
 #include "replication/protocol/core.h"
@@ -60,6 +61,7 @@ struct RequestEnvironment {
 
   const CoordinatorSettings settings;
   RingView view;
+  ReplicaGaps gaps{view};
   RequestNumbers numbers;
   OperationTable operations;
   RequestStatistics statistics;

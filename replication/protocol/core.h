@@ -39,6 +39,7 @@ class OwnReplica {
 
   virtual void on(StampPut&& put, Moment moment, MessageOutbox& outbox) = 0;
   virtual void on(StampRun&& run, Moment moment, MessageOutbox& outbox) = 0;
+  virtual bool is_complete(Partition partition) const = 0;
   // Returns an error with the reason kCannotPropose if another owner must stamp the partition's runs.
   virtual Status check_stamps_runs(Partition partition) const = 0;
 };

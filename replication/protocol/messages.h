@@ -69,13 +69,6 @@ struct StampUpdate {
   ProgramRunner* programs = nullptr;
 };
 
-// What a stamp does if the replica finds a counter, hash or set in the key.
-enum class OnTyped : uint8_t {
-  kAsUsual,
-  kReplaceAll,  // It also replaces the versions that its context doesn't cover.
-  kDecline,     // It is not made, because another owner stamps the updates of the key.
-};
-
 // To the OwnReplica, which owns the key: make a new version of it.
 struct StampPut {
   RequestNumber request = 0;
@@ -93,7 +86,9 @@ struct StampPut {
   Time deadline;
   std::shared_ptr<const StampUpdate> update = {};
   std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
-  OnTyped on_typed = OnTyped::kAsUsual;
+  // The stamp is not made if the key holds a counter, hash or set, because another owner stamps its updates.
+  // That owner may not have announced them: release 0.7.0 never does, and an announcement can be lost.
+  bool declines_typed = false;
   bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
   bool ignore_size_limit = false;
   uint64_t run = 0;  // If it is part of a StampRun, the replica sets this to its ticket for the run.
@@ -122,7 +117,7 @@ struct StampPutAck {
   RequestNumber request = 0;
   NodeId replica;
   Status status;          // refused: nothing was stamped, unless the code is UNKNOWN_OUTCOME
-  bool declined = false;  // for OnTyped::kDecline; nothing was stamped
+  bool declined = false;  // for `declines_typed`; nothing was stamped
 };
 
 // To an owner: merge this record into yours. The one way in which a copy changes, but for a stamp. The record
@@ -296,11 +291,34 @@ struct ForwardedRequest {
   RequestNumber request = 0;
   ClientRequest body;  // its timeout is not sent: the deadline is
   Time deadline;
+  // If this is set, the receiver relays the write to that owner, which the sender can't reach. The receiver
+  // owns the key too, so a release that skips this field may stamp the write itself.
+  NodeId relay_to = {};
 };
 
 struct ForwardedReply {
   RequestNumber request = 0;
   ClientReply reply;
+};
+
+// ---- These three need kFirstOwnerFeature.
+
+// To an owner that has left forwarded writes unanswered. It returns the probe at once, as an answer.
+struct ForwardProbe {
+  bool is_answer = false;
+};
+
+// To the owners of a key, before its first owner updates it (replication/coordinator/updated_buckets.h).
+struct UpdatesAnnounced {
+  RequestNumber request = 0;
+  std::string bucket;
+};
+
+// The owner now sends the bucket's writes to their first owners, and those that it had begun have ended.
+struct UpdatesAcknowledged {
+  RequestNumber request = 0;
+  NodeId replica;
+  Status status;
 };
 
 // To the own disk, off the loop; each comes back as its answer.
@@ -528,16 +546,15 @@ struct ClientAnswer {
 };
 
 struct MessageKinds {
-  using Variant =
-      std::variant<PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply,
-                   ReplicaScan, ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice,
-                   ClientAnswer, HintPut, HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves,
-                   RoundWalk, RoundSlice, RangesOffered, RangesTaken, ReadRange, ReadHint, ReadHints,
-                   ReadTransient, ReclaimDisk, EraseRecord, BootsEnded, RetiredBatches, Subscribe,
-                   SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare, RegisterPromise,
-                   RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
-                   RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply,
-                   IndexRead, IndexReadReply, DiskJob, TransferPut, RunPut>;
+  using Variant = std::variant<
+      PutStamped, StampPutAck, ReplicaPut, ReplicaPutAck, ReplicaGet, ReplicaGetReply, ReplicaScan,
+      ReplicaScanReply, ForwardedRequest, ForwardedReply, ReadRecord, ReadSlice, ClientAnswer, HintPut,
+      HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice, RangesOffered,
+      RangesTaken, ReadRange, ReadHint, ReadHints, ReadTransient, ReclaimDisk, EraseRecord, BootsEnded,
+      RetiredBatches, Subscribe, SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare,
+      RegisterPromise, RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
+      RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply, IndexRead,
+      IndexReadReply, DiskJob, TransferPut, RunPut, ForwardProbe, UpdatesAnnounced, UpdatesAcknowledged>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

@@ -81,17 +81,39 @@ std::vector<NodeId> RingView::owners_of(Partition partition, SiteNumber site) co
   return nodes_of(ring_->read_list(partition), site);
 }
 
-std::optional<NodeId> RingView::first_owner(Partition partition, SiteNumber site,
-                                            std::span<const NodeId> declined) const {
+template <class Counts>
+std::optional<NodeId> RingView::first_owner_that(Counts counts, Partition partition, SiteNumber site,
+                                                 std::span<const NodeId> declined) const {
   std::optional<NodeId> unfit;
   for (const uint16_t position : ring_->read_list(partition)) {
     if (site != kNoSite && ring_->site_of(position) != site) continue;
     const NodeId node = ring_->member(position).node;
-    if (!is_reachable(node) || std::find(declined.begin(), declined.end(), node) != declined.end()) continue;
+    if (!counts(node) || std::find(declined.begin(), declined.end(), node) != declined.end()) continue;
     if (view_.is_fit(node)) return node;
     if (!unfit) unfit = node;
   }
   return unfit;
+}
+
+std::optional<NodeId> RingView::first_owner(Partition partition, SiteNumber site,
+                                            std::span<const NodeId> declined) const {
+  return first_owner_that([this](NodeId node) { return is_reachable(node); }, partition, site, declined);
+}
+
+std::optional<RingView::Route> RingView::route_to_first_owner(Partition partition, SiteNumber site,
+                                                              std::span<const NodeId> declined) const {
+  const auto can_relay = [this](NodeId node) {
+    return node != self_ && answers(node) && !view_.is_older(node);
+  };
+  std::optional<NodeId> relay;
+  if (!view_.indirect.empty()) relay = first_owner_that(can_relay, partition, site, {});
+  if (planted(Plant::kNoRelay)) relay.reset();
+  const auto is_within_reach = [&](NodeId node) {
+    return is_reachable(node) || (relay && view_.is_indirect(node) && !is_passed_over(node));
+  };
+  const std::optional<NodeId> first = first_owner_that(is_within_reach, partition, site, declined);
+  if (!first) return std::nullopt;
+  return Route{*first, is_reachable(*first) ? NodeId() : *relay};
 }
 
 Status RingView::check_fit_to_stamp(Partition partition, SiteNumber site) const {

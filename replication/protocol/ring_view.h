@@ -75,6 +75,14 @@ class RingView {
   // declined, and fit owners come before the others.
   std::optional<NodeId> first_owner(Partition partition, SiteNumber site,
                                     std::span<const NodeId> declined = {}) const;
+  struct Route {
+    NodeId owner;
+    NodeId relay = {};  // This other owner passes the write on. It is zero if the way is direct.
+  };
+  // Like first_owner(), but it also counts the owners that run behind a cut link. Both ends of that link
+  // would otherwise act as the first owner.
+  std::optional<Route> route_to_first_owner(Partition partition, SiteNumber site,
+                                            std::span<const NodeId> declined) const;
   // Returns an error with the reason kCannotPropose if this node should leave the writes to a fitter owner.
   Status check_fit_to_stamp(Partition partition, SiteNumber site = kNoSite) const;
   bool is_silent(NodeId node) const { return view_.is_silent(node); }
@@ -107,6 +115,9 @@ class RingView {
   uint32_t partitions_short_of_owners() const;
 
  private:
+  template <class Counts>
+  std::optional<NodeId> first_owner_that(Counts counts, Partition partition, SiteNumber site,
+                                         std::span<const NodeId> declined) const;
   std::vector<NodeId> nodes_of(std::span<const uint16_t> list, SiteNumber site) const;
   void learn_sites();
   void add_stand_ins(const OwnerTable& table, Partition partition, std::vector<NodeId>& found) const;

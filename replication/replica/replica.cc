@@ -382,14 +382,10 @@ Result<Replica::Step> Replica::try_to_apply(StampPut& put, const Attempt& attemp
   Result<std::optional<RecordHead>> found = find_head(attempt);
   if (!found.ok() || !found->has_value()) return waits_or_fails(found);
   RecordHead& newest = **found;
-  if (newest.typed && put.on_typed == OnTyped::kDecline) {
+  if (newest.typed && put.declines_typed) {
     attempt.outbox.send(settings_.self, StampPutAck{put.request, settings_.self, {}, /*declined=*/true});
     return Step::kDone;
   }
-  // An update that came after the put's read holds the whole old value, which would survive as a sibling.
-  bool replaces_unseen = newest.typed && put.on_typed == OnTyped::kReplaceAll && put.context;
-  if (planted(Plant::kKeepUnseenTyped)) replaces_unseen = false;
-  if (replaces_unseen) put.seen = *std::exchange(put.context, std::nullopt);
   // A stamp with a context covers the whole floor, and so would replace a lost version that its writer has
   // never seen. A blind put would have replaced that version anyway.
   if (put.context && ring_->description().members.size() > 1 && is_absence_unchecked(put.place, newest))

@@ -75,6 +75,7 @@ class Replica final : public OwnReplica {
 
   void on(StampPut&& put, Moment moment, MessageOutbox& outbox) override;
   void on(StampRun&& run, Moment moment, MessageOutbox& outbox) override;
+  bool is_complete(Partition partition) const override { return wholeness_.is_whole(partition); }
   Status check_stamps_runs(Partition partition) const override;
   void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, RunPut put, Moment moment, MessageOutbox& outbox);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/ring/features.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
 
@@ -61,13 +62,30 @@ TEST_F(BusyHash, IsDeletedThroughAnOwnerThatHasNotGotItYet) {
   EXPECT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"});
 }
 
-TEST_F(BusyHash, DoesNotMakePlainKeysDependOnTheirFirstOwner) {
-  ASSERT_EQ(updater_.call({"HSET other user ada", "SET cart plain"}).at(1), "+OK");
-  ring_.pass(std::chrono::seconds(1));
-  ring_.node(owners_[0]).freeze(std::chrono::seconds(30));
+// Nobody announces updates to a member of release 0.7.0, and such a member announces none.
+TEST_F(BusyHash, LosesItsOldFieldToADeleteThroughAnOwnerThatKnowsOfNoUpdates) {
+  Features older = supported_features();
+  older.erase(kFirstOwnerFeature);
+  ring_.node(owners_[2]).install(older);
+  ring_.restart(owners_[2]);
 
-  EXPECT_EQ(ring_.ask_at(owners_[1], ClientPut{.key = "cart", .change = PutValue{"v"}}).status, Status());
-  EXPECT_EQ(ring_.ask_at(owners_[2], ClientPut{.key = "cart", .change = Delete()}).status, Status());
+  for (int round = 0; round < 10; ++round) {
+    write_beside_increments(owners_[2], {.key = "cart", .change = Delete()});
+
+    ASSERT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"});
+  }
+}
+
+TEST_F(BusyHash, DoesNotMakeTheKeysOfOtherBucketsDependOnTheirFirstOwner) {
+  ASSERT_EQ(ring_.ask_at(1, ClientCreateBucket{{.name = "plain"}}).status, Status());
+  const std::vector<uint32_t> owners = ring_.owners_of("plain", "k");
+  ASSERT_EQ(updater_.call({"HSET cart user ada"}), Lines{":1"});
+  ring_.node(owners[0]).freeze(std::chrono::seconds(30));
+
+  EXPECT_EQ(ring_.ask_at(owners[1], ClientPut{.bucket = "plain", .key = "k", .change = PutValue{"v"}}).status,
+            Status());
+  EXPECT_EQ(ring_.ask_at(owners[2], ClientPut{.bucket = "plain", .key = "k", .change = Delete()}).status,
+            Status());
 }
 
 }  // namespace

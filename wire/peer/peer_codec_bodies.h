@@ -27,6 +27,7 @@ class BootsEnded;
 class Changed;
 class EpochAsked;
 class EpochHeld;
+class ForwardProbe;
 class ForwardedReply;
 class ForwardedRequest;
 class HealthClaim;
@@ -74,6 +75,8 @@ class StateDigests;
 class Status;
 class Subscribe;
 class SubscribeAck;
+class UpdatesAcknowledged;
+class UpdatesAnnounced;
 class Welcome;
 }  // namespace peer_wire
 
@@ -193,6 +196,9 @@ RINGKV_PEER_MESSAGE(PinReply);
 RINGKV_PEER_MESSAGE(IndexRead);
 RINGKV_PEER_MESSAGE(IndexReadReply);
 RINGKV_PEER_MESSAGE(RunPut);
+RINGKV_PEER_MESSAGE(ForwardProbe);
+RINGKV_PEER_MESSAGE(UpdatesAnnounced);
+RINGKV_PEER_MESSAGE(UpdatesAcknowledged);
 
 #undef RINGKV_PEER_MESSAGE
 

@@ -79,6 +79,12 @@ std::optional<Frame> embedded_frame(PeerIncoming& in) {
   return std::nullopt;
 }
 
+// Returns nullptr for any other request.
+auto* update_in(auto& request) {
+  auto* put = std::get_if<ClientPut>(&request.body);
+  return put == nullptr ? nullptr : std::get_if<EncodedUpdate>(&put->change);
+}
+
 }  // namespace
 
 // ---- copies
@@ -308,20 +314,26 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
 
 // ---- forwarded
 
-void fill(const ForwardedRequest&, peer_wire::ForwardedRequest&) {}
+void fill(const ForwardedRequest& forwarded, peer_wire::ForwardedRequest& body) {
+  body.set_relay_to(forwarded.relay_to.value);
+  if (const EncodedUpdate* update = update_in(forwarded.body))
+    body.set_keeps_siblings(!update->joins_siblings);
+}
 
 Status append_values(const ForwardedRequest& forwarded, WireCodec& client_codec, std::string& out) {
   return client_codec.encode(forwarded.body, 0, 0, out);
 }
 
-ForwardedRequest from_body(const peer_wire::ForwardedRequest&, PeerIncoming& in) {
+ForwardedRequest from_body(const peer_wire::ForwardedRequest& body, PeerIncoming& in) {
   ForwardedRequest forwarded;
+  forwarded.relay_to = {body.relay_to()};
   const std::optional<Frame> frame = embedded_frame(in);
   if (!frame) return forwarded;
   Result<ClientRequest> request = in.client_codec().decode_client_request(*frame);
   if (!request.ok()) return in.fail(request.status().message()), forwarded;
   in.drop_values();
   forwarded.body = std::move(*request);
+  if (EncodedUpdate* update = update_in(forwarded.body)) update->joins_siblings = !body.keeps_siblings();
   return forwarded;
 }
 
@@ -367,6 +379,27 @@ ForwardedReply from_body(const peer_wire::ForwardedReply& body, PeerIncoming& in
   forwarded.reply.timing = {
       .read = bounded(body.read_us()), .write = bounded(body.write_us()), .last_owner = {body.last_owner()}};
   return forwarded;
+}
+
+void fill(const ForwardProbe& probe, peer_wire::ForwardProbe& body) { body.set_is_answer(probe.is_answer); }
+
+ForwardProbe from_body(const peer_wire::ForwardProbe& body, PeerIncoming&) { return {body.is_answer()}; }
+
+void fill(const UpdatesAnnounced& announced, peer_wire::UpdatesAnnounced& body) {
+  body.set_bucket(announced.bucket);
+}
+
+UpdatesAnnounced from_body(const peer_wire::UpdatesAnnounced& body, PeerIncoming& in) {
+  return {.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket")};
+}
+
+void fill(const UpdatesAcknowledged& acknowledged, peer_wire::UpdatesAcknowledged& body) {
+  body.set_replica(acknowledged.replica.value);
+  fill_status_of(acknowledged.status, body);
+}
+
+UpdatesAcknowledged from_body(const peer_wire::UpdatesAcknowledged& body, PeerIncoming& in) {
+  return {.replica = {body.replica()}, .status = status_from(body, in)};
 }
 
 }  // namespace ringkv

@@ -21,7 +21,8 @@ struct PeerMessageKinds {
                    HintCovered, RoundCompare, RoundDigests, RoundOpen, RoundLeaves, RoundWalk, RoundSlice,
                    RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed,
                    RegisterPrepare, RegisterPromise, RegisterAccept, RegisterVote, RegisterRead,
-                   RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply, RunPut>;
+                   RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply, RunPut, ForwardProbe,
+                   UpdatesAnnounced, UpdatesAcknowledged>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

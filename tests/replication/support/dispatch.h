@@ -35,6 +35,12 @@ inline bool dispatch(NodeId from, Message& message, Moment moment, Replica& repl
     coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ForwardedReply>(&message)) {
     coordinator.on(std::move(*body), moment, outbox);
+  } else if (auto* body = std::get_if<ForwardProbe>(&message)) {
+    coordinator.on(from, *body, moment, outbox);
+  } else if (auto* body = std::get_if<UpdatesAnnounced>(&message)) {
+    coordinator.on(from, *body, moment, outbox);
+  } else if (auto* body = std::get_if<UpdatesAcknowledged>(&message)) {
+    coordinator.on(*body, moment, outbox);
   } else if (auto* body = std::get_if<ForwardedRequest>(&message)) {
     const Arrival arrival{.requester = {.request = body->request, .forwarded_by = from},
                           .deadline = body->deadline,

@@ -125,6 +125,9 @@ inline std::vector<PeerMessage> sample_peer_messages(Time now) {
           5, {}, "bucket", binary, record, Conflict::kLastWriterWins, Source::kTransfer, false, deadline},
       ReplicaPut{
           0, {}, "", std::string(kKeyBytesMax, 'k'), empty, Conflict::kSiblings, Source::kPut, true, now},
+      ForwardProbe{.is_answer = true},
+      UpdatesAnnounced{5, "bucket"},
+      UpdatesAcknowledged{5, {2}, unavailable("no ring")},
       RunPut{5, "bucket", record, Conflict::kLastWriterWins, deadline},
       ReplicaPutAck{5, {0xA1}, {}, {}},
       ReplicaPutAck{9, {0xA1}, {}, {0xA2}},
