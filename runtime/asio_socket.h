@@ -18,6 +18,9 @@ void set_socket_options(int socket, Stalls stalls);
 // Returns how many bytes have arrived and were not read yet.
 size_t unread_bytes(int socket);
 
+// Whether the other end has closed its side or reset the connection. Unread bytes don't hide that.
+bool is_hung_up(int socket);
+
 // The kernel measures these by a monotonic clock, to a few milliseconds.
 struct SocketAges {
   Duration of_input;   // since the last byte arrived

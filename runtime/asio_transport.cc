@@ -78,14 +78,17 @@ struct AsioTransport::Impl {
     kConnecting,  // was dialed, and its handshake hasn't ended
     kAccepting,   // was accepted, and its handshake hasn't ended; the handler doesn't know it yet
     kOpen,
-    kClosing,    // sends the rest of its output
-    kLingering,  // has said that it ends; reads and drops, so that a reset doesn't overtake the last answer
+    kHalfClosed,  // its input has ended, and the handler knows that; see keep_output()
+    kClosing,     // sends the rest of its output
+    kLingering,   // has said that it ends; reads and drops, so that a reset doesn't overtake the last answer
   };
 
   struct Connection {
     explicit Connection(ConnectionId number) : id(number) {}
 
-    bool usable() const { return state == State::kConnecting || state == State::kOpen; }
+    bool usable() const {
+      return state == State::kConnecting || state == State::kOpen || state == State::kHalfClosed;
+    }
     size_t unsent() const { return output.size() - sent; }
 
     const ConnectionId id;
@@ -98,12 +101,13 @@ struct AsioTransport::Impl {
     std::string input;         // what the handler has left
     std::string output;        // bytes before `sent` have left
     size_t sent = 0;
-    bool established = false;  // its handshake has succeeded
-    bool dirty = false;        // in dirty_
-    bool reading = false;      // waits to be readable
-    bool writing = false;      // waits to be writable
-    bool paused = false;       // more than kUnsentBytesMax unsent, and not yet below half
-    bool held = false;         // by pause_reading()
+    bool established = false;   // its handshake has succeeded
+    bool dirty = false;         // in dirty_
+    bool reading = false;       // waits to be readable
+    bool writing = false;       // waits to be writable
+    bool paused = false;        // more than kUnsentBytesMax unsent, and not yet below half
+    bool held = false;          // by pause_reading()
+    bool keeps_output = false;  // by keep_output()
     InputWaits waits;
     uint64_t rests_checked = 0;  // see check_rest()
     std::optional<Time> handshake_since;
@@ -141,7 +145,8 @@ struct AsioTransport::Impl {
   }
 
   void fail(ConnectionId id, const Status& why) {
-    const bool tell = find_usable(id) != nullptr;
+    const Connection* connection = find_usable(id);
+    const bool tell = connection != nullptr && connection->state != State::kHalfClosed;
     remove(id);
     if (tell) handler->on_closed(id, why);
   }
@@ -410,16 +415,25 @@ struct AsioTransport::Impl {
       note_stall(connection, *long_rest);
   }
 
+  // A Unix socket doesn't tell the age of its bytes. They count as new unless their sender has left.
+  static Duration last_byte_wait(const Connection& connection, Duration stall) {
+    const int socket = connection.socket->descriptor();
+    const bool is_local = connection.door != nullptr && connection.door->is_local();
+    if (!is_local) return socket_ages(socket).of_input;
+    return is_hung_up(socket) ? stall : Duration();
+  }
+
   void note_stall(Connection& connection, Duration length) const {
     const int socket = connection.socket->descriptor();
     const bool stream_holds_more = connection.stream != nullptr && connection.stream->has_pending_input();
     const size_t in_socket = unread_bytes(socket);
     const size_t unread = in_socket + (stream_holds_more ? kReadBytes : 0);
-    connection.waits.on_stall({.length = length,
-                               .unread_bytes = unread,
-                               .last_byte_wait = unread == 0 ? Duration() : socket_ages(socket).of_input,
-                               .may_be_full = in_socket >= kFullSocketBytesMin,
-                               .ended_at = active_at});
+    connection.waits.on_stall(
+        {.length = length,
+         .unread_bytes = unread,
+         .last_byte_wait = unread == 0 ? Duration() : last_byte_wait(connection, length),
+         .may_be_full = in_socket >= kFullSocketBytesMin,
+         .ended_at = active_at});
   }
 
   void count_read(Connection& connection, size_t bytes) const {
@@ -437,7 +451,7 @@ struct AsioTransport::Impl {
   }
 
   bool may_read(Connection& connection) {
-    if (connection.state != State::kOpen) return true;
+    if (connection.state != State::kOpen) return connection.state != State::kHalfClosed;
     if (connection.unsent() > kUnsentBytesMax) connection.paused = true;
     if ((connection.paused || connection.writing) && reads_ahead(connection)) return !connection.held;
     return !connection.paused && !connection.held && connection.input.size() < kInputBytesMax;
@@ -459,13 +473,25 @@ struct AsioTransport::Impl {
     if (!may_read(*connection)) return;
     check_rest(*connection);
     const Stream::Progress read = connection->stream->read(read_buffer);
-    if (!read.failure.ok()) return fail(id, read.failure);
+    if (!read.failure.ok()) return on_input_ended(*connection, read.failure);
     count_read(*connection, read.bytes);
     if (read.bytes > 0 && connection->state == State::kOpen) {
       take_in(*connection, std::string_view(read_buffer.data(), read.bytes));
       connection = find(id);
     }
     if (connection != nullptr) wait_readable(*connection, read.wait);
+  }
+
+  // A client that has closed only its side still reads its answers.
+  void on_input_ended(Connection& connection, const Status& why) {
+    const ConnectionId id = connection.id;
+    if (connection.door == nullptr || connection.state != State::kOpen) return fail(id, why);
+    connection.state = State::kHalfClosed;
+    release_buffer(connection.input);
+    handler->on_closed(id, why);
+    if (connection.keeps_output) return;
+    if (connection.unsent() > 0) return close(id);
+    remove(id);
   }
 
   void take_in(Connection& connection, std::string_view fresh) {
@@ -765,6 +791,17 @@ Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) c
   const Impl::Connection* connection = impl_->find(id);
   if (connection == nullptr || impl_->clock == nullptr) return now;
   return std::min(now, impl_->active_at) - connection->waits.wait_of(bytes_behind);
+}
+
+bool AsioTransport::has_hung_up(ConnectionId id) const {
+  const Impl::Connection* connection = impl_->find(id);
+  if (connection == nullptr) return true;
+  if (!connection->established) return false;
+  return connection->stream->has_input_ended() || is_hung_up(connection->socket->descriptor());
+}
+
+void AsioTransport::keep_output(ConnectionId id) {
+  if (Impl::Connection* connection = impl_->find(id)) connection->keeps_output = true;
 }
 
 void AsioTransport::close(ConnectionId id) { impl_->close(id); }

@@ -71,6 +71,8 @@ class AsioTransport final : public Transport {
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
+  bool has_hung_up(ConnectionId connection) const override;
+  void keep_output(ConnectionId connection) override;
   void pause_reading(ConnectionId connection) override;
   void resume_reading(ConnectionId connection) override;
   size_t connections_max(const Listener& listener) const override;

@@ -50,6 +50,8 @@ class Stream {
   virtual Progress read(std::span<char> buffer) = 0;
   // True if read() has more to give although the socket may not become readable again.
   virtual bool has_pending_input() const = 0;
+  // True if read() has met the end of the input. A protocol may announce that before the socket does.
+  virtual bool has_input_ended() const { return false; }
 
   // May take only a part. The rest comes again in a later call, perhaps at another address and with more
   // bytes behind it.

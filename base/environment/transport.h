@@ -120,6 +120,13 @@ class Transport {
   // still is counted. The time for which the handler left it unused, or the connection wasn't read, is not.
   virtual Time arrival_of(ConnectionId, size_t /*bytes_behind*/, Time now) const { return now; }
 
+  // Whether the other end has closed its side or reset the connection, even if bytes before that are still
+  // unread. It is also true for a connection that is gone. It may cost a system call.
+  virtual bool has_hung_up(ConnectionId) const { return false; }
+  // Only during on_closed(), for a connection that was accepted. The other end may have closed only its side,
+  // so output still leaves until the handler calls close(), which it then must do.
+  virtual void keep_output(ConnectionId) {}
+
   // Only during an on_bytes() that leaves bytes unused. The connection is not read until those are offered
   // again.
   virtual void pause_reading(ConnectionId) {}

@@ -37,6 +37,7 @@ class SniffingStream final : public Stream {
     return {.bytes = bytes};
   }
   bool has_pending_input() const override { return !first_bytes_.empty() || inner_->has_pending_input(); }
+  bool has_input_ended() const override { return inner_->has_input_ended(); }
 
   Progress write(std::string_view bytes) override { return inner_->write(bytes); }
   void end_output() override { inner_->end_output(); }

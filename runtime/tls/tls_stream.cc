@@ -71,6 +71,7 @@ class TlsStream final : public Stream {
   }
 
   bool has_pending_input() const override { return !ended_.ok() || SSL_has_pending(ssl_.get()) == 1; }
+  bool has_input_ended() const override { return !ended_.ok(); }
 
   // Bytes count as written only once their records have left. Until then the transport offers them again,
   // and we skip them.

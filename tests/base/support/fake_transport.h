@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,10 @@ class FakeTransport final : public Transport {
   size_t unsent_bytes(ConnectionId connection) const override {
     return open.contains(connection) ? unsent : 0;
   }
+  bool has_hung_up(ConnectionId connection) const override {
+    ++looks_for_hang_ups;
+    return hung_up.contains(connection);
+  }
   void close(ConnectionId connection) override {
     const auto found = open.extract(connection);
     if (!found.empty()) last_words[connection] = found.mapped();
@@ -59,6 +64,8 @@ class FakeTransport final : public Transport {
   std::map<ConnectionId, std::string> open;  // with what was sent and not yet taken by the test
   std::vector<ConnectionId> closed;
   std::map<ConnectionId, std::string> last_words;  // of those that were closed
+  std::set<ConnectionId> hung_up;
+  mutable int looks_for_hang_ups = 0;
   ConnectionId last = 0;
   size_t unsent = 0;  // of every connection
 

@@ -139,6 +139,11 @@ Time SimulatedHost::arrival_of(ConnectionId connection, size_t bytes_behind, Tim
   return end == nullptr ? now : now - end->waits.wait_of(bytes_behind);
 }
 
+bool SimulatedHost::has_hung_up(ConnectionId connection) const {
+  const End* const end = usable_end(connection);
+  return end == nullptr || end->hung_up;
+}
+
 void SimulatedHost::close(ConnectionId connection) {
   const auto found = ends_.find(connection);
   if (found == ends_.end()) return;
@@ -403,6 +408,7 @@ void SimulatedNetwork::transmit(const EndPointer& from, const EndPointer& to, Se
   // A reset overtakes what is under way.
   const Time time = arrival(*from, segment.signal != Signal::kReset);
   world_.events.at(time, [this, to, signal = *segment.signal] {
+    if (signal != Signal::kConnected) to->hung_up = true;
     to->host->gate_.pass([this, to, signal] { on_signal(to, signal); });
   });
 }
@@ -431,8 +437,10 @@ void SimulatedNetwork::end_later(const EndPointer& ended, Duration delay, const 
 }
 
 void SimulatedNetwork::end_at(const EndPointer& ended, Time time, const std::string& why) {
-  world_.events.at(time,
-                   [this, ended, why] { ended->host->gate_.pass([this, ended, why] { end(ended, why); }); });
+  world_.events.at(time, [this, ended, why] {
+    ended->hung_up = true;
+    ended->host->gate_.pass([this, ended, why] { end(ended, why); });
+  });
 }
 
 // ---- in a process

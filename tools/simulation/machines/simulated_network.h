@@ -66,6 +66,7 @@ class SimulatedHost final : public Transport {
   std::string& output(ConnectionId connection) override;
   size_t unsent_bytes(ConnectionId connection) const override;
   Time arrival_of(ConnectionId connection, size_t bytes_behind, Time now) const override;
+  bool has_hung_up(ConnectionId connection) const override;
   void close(ConnectionId connection) override;
 
  private:
@@ -114,6 +115,7 @@ class SimulatedHost final : public Transport {
     const Condition* way = nullptr;  // to its peer, once it has one
     bool silenced = false;           // nothing that this end sends arrives
     bool lost = false;               // its kernel knows nothing of it any more, and resets what still comes
+    bool hung_up = false;            // its kernel has seen the end, even if the process has not
     bool dirty = false;
     bool paused = false;  // not read from: too much unsent
   };
