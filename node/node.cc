@@ -472,6 +472,10 @@ std::unique_ptr<AdmissionGate> Node::make_gate() {
               [this](const Requester& requester, Status why) {
                 ports_.doors().answer(requester, {.status = std::move(why), .epoch = epoch()});
               },
+          .has_given_up =
+              [this](ListenerId door, uint64_t connection, Duration waited) {
+                return ports_.doors().has_given_up(door, connection, waited);
+              },
           .is_cluster_idle = [this] { return serving() && life_->is_cluster_idle(); }});
 }
 

@@ -176,6 +176,7 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
                            const Requester& requester) {
   const Time now = ticket.arrived_at;
   Tracked& tracked = track(ticket, caller, request);
+  if (is_abandoned(caller, request, requester, /*waited=*/{})) return drop(requester);
   if (Status status = admit_run(request, tracked); !status.ok()) {
     ++refused_;
     return parts_.refuse(requester, std::move(status));
@@ -245,14 +246,16 @@ void AdmissionGate::advance() {
     if (const std::optional<Number> late = queue_.overdue(now)) {
       refuse(requests_.at(*late), now);
     } else if (const std::optional<Number> next = queue_.take_turn(has_free_place(now))) {
-      start(requests_.at(*next), now);
+      Tracked& tracked = requests_.at(*next);
+      if (!drop_if_abandoned(tracked, now)) start(tracked, now);
     } else if (const std::optional<Number> surplus = queue_.surplus()) {
       refuse(requests_.at(*surplus), now);
     } else if (const std::optional<Number> unpaid =
                    paced_.overdue(now) ? paced_.overdue(now) : paced_.surplus()) {
       refuse(requests_.at(*unpaid), now);
     } else if (paced_.size() > 0 && pace_.allows_write(now)) {
-      end_pacing(requests_.at(*paced_.take_turn(/*has_free_place=*/true)));
+      Tracked& tracked = requests_.at(*paced_.take_turn(/*has_free_place=*/true));
+      if (!drop_if_abandoned(tracked, now)) end_pacing(tracked);
     } else {
       break;
     }
@@ -277,6 +280,46 @@ void AdmissionGate::refuse(Tracked& tracked, Time now) {
                 " of writes a second, and did not start this one")
           : cat("the node is overloaded, and did not start this request (", queue_.size(), " others wait)");
   parts_.refuse(waiting->requester, overloaded(cat(why, ": slow down and try again")));
+}
+
+// The answer to an HTTP request goes to a callback, so only the request itself names its connection.
+bool AdmissionGate::is_abandoned(const Caller& caller, const ClientRequest& request,
+                                 const Requester& requester, Duration waited) const {
+  if (planted(Plant::kApplyAbandonedWrite)) return false;
+  if (!std::holds_alternative<ClientPut>(request.body)) return false;
+  const uint64_t connection =
+      requester.door == kNoListener ? request.wait_name.connection : requester.connection;
+  return connection != 0 && parts_.has_given_up(caller.door, connection, waited);
+}
+
+bool AdmissionGate::drop_if_abandoned(Tracked& tracked, Time now) {
+  const Waiting& waiting = *tracked.waiting;
+  if (!is_abandoned(waiting.caller, waiting.request, waiting.requester, now - tracked.arrived_at))
+    return false;
+  drop(end_wait(tracked, now)->requester);
+  return true;
+}
+
+// Frees the memory and the connections of such writes before their turn comes. The oldest go first, because
+// their wait decides for the later writes of their connection.
+void AdmissionGate::drop_abandoned(Time now) {
+  std::vector<Number> numbers;
+  for (const auto& [number, tracked] : requests_) {
+    if (tracked.waiting != nullptr) numbers.push_back(number);
+  }
+  std::sort(numbers.begin(), numbers.end());
+  const bool was_advancing = std::exchange(is_advancing_, true);
+  for (const Number number : numbers) {
+    const auto found = requests_.find(number);
+    if (found != requests_.end() && found->second.waiting != nullptr) drop_if_abandoned(found->second, now);
+  }
+  is_advancing_ = was_advancing;
+}
+
+void AdmissionGate::drop(const Requester& requester) {
+  ++abandoned_;
+  parts_.refuse(requester,
+                unavailable("the client closed its connection while this write waited; nothing was written"));
 }
 
 Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientReply& reply) {
@@ -354,6 +397,7 @@ void AdmissionGate::on_tick(Time now) {
     next_look_at_ = now + kGateLookPause;
     if (coordinator != nullptr) measure_distances(*coordinator);
     if (queue_.size() > 0) find_stuck(now);
+    if (waiting() > 0) drop_abandoned(now);
   }
   advance();
 }
@@ -400,6 +444,8 @@ void AdmissionGate::add_to(Metrics& metrics) const {
   metrics.counter("admission.delayed", delayed_, "Requests that could not start at once.");
   metrics.counter("admission.refused", refused_,
                   "Requests that got OVERLOADED because they found no place in time.");
+  metrics.counter("admission.abandoned", abandoned_,
+                  "Writes that were dropped because their client had hung up.");
 }
 
 }  // namespace ringkv

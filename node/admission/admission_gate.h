@@ -1,6 +1,6 @@
 // Follows each get, write and scan of a client from its arrival to its answer (docs/internals/overload.md). A
 // request waits here while the window is full. While compaction is behind, a write first waits for its pace.
-// A waiting request has written nothing yet.
+// A waiting request has written nothing yet. A write whose client has given up is dropped here.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -42,6 +42,8 @@ class AdmissionGate final : public AdmissionPlaces {
     // Each of these two callbacks must lead to a call of on_answered(), which may happen before it returns.
     std::function<void(const Caller&, ClientRequest&&, const Requester&)> start;
     std::function<void(const Requester&, Status)> refuse;
+    // Asked about a write that has waited here for this long. See Doors::has_given_up().
+    std::function<bool(ListenerId door, uint64_t connection, Duration waited)> has_given_up;
     std::function<bool()> is_cluster_idle = [] { return false; };
   };
 
@@ -113,6 +115,11 @@ class AdmissionGate final : public AdmissionPlaces {
   void advance();
   void start(Tracked& tracked, Time now);
   void refuse(Tracked& tracked, Time now);
+  bool is_abandoned(const Caller& caller, const ClientRequest& request, const Requester& requester,
+                    Duration waited) const;
+  bool drop_if_abandoned(Tracked& tracked, Time now);
+  void drop_abandoned(Time now);
+  void drop(const Requester& requester);
   void log(const Tracked& tracked, const ClientReply& reply, Time now);
   void measure_distances(const Coordinator& coordinator);
   void find_stuck(Time now);
@@ -145,6 +152,7 @@ class AdmissionGate final : public AdmissionPlaces {
 
   uint64_t delayed_ = 0;
   uint64_t refused_ = 0;
+  uint64_t abandoned_ = 0;
 };
 
 }  // namespace ringkv

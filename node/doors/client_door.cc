@@ -29,9 +29,16 @@ ClientDoor::ClientDoor(const DoorSurroundings& node, WelcomeOf welcome)
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
   const auto connection = connections_.find(requester.connection);
-  if (connection == connections_.end()) return;  // hung up meanwhile
+  if (connection == connections_.end()) return;  // ended meanwhile
   --connection->second.unanswered;
+  const bool is_last = connection->second.is_closed && connection->second.unanswered == 0;
   write_answer(requester.connection, connection->second, requester.request, reply);
+  if (is_last) end(requester.connection);
+}
+
+HangUpWatch* ClientDoor::hang_up_watch(ConnectionId connection) {
+  const auto found = connections_.find(connection);
+  return found == connections_.end() ? nullptr : &found->second.hang_up;
 }
 
 void ClientDoor::write_answer(ConnectionId id, Connection& connection, uint64_t request,
@@ -80,7 +87,8 @@ void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& 
   connections_.emplace(connection, Connection{.caller = {.from = from.address},
                                               .proved = from.identity,
                                               .greet_by = clock_.now() + kGreetWithin,
-                                              .login = {gatekeeper_, clock_}});
+                                              .login = {gatekeeper_, clock_},
+                                              .hang_up = {transport_, clock_, connection}});
   budget_.add(connection, cat("client ", from.address), [this, connection] {
     ++statistics_.dropped_slow_readers;
     end(connection);
@@ -210,7 +218,7 @@ void ClientDoor::check_logins(Time now) {
 
 void ClientDoor::end(ConnectionId id) {
   transport_.close(id);
-  on_closed(id, {});
+  forget(id);
 }
 
 bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& frame, size_t bytes_behind) {
@@ -231,8 +239,11 @@ bool ClientDoor::on_frame(ConnectionId id, Connection& connection, const Frame& 
     write_answer(id, connection, frame.request, {.status = connection.login.why_ended()});
     return owns(id);
   }
-  if (std::holds_alternative<ClientPut>(request->body))
+  if (std::holds_alternative<ClientPut>(request->body)) {
     request->arrived_at = transport_.arrival_of(id, bytes_behind, clock_.now());
+    connection.has_written = true;
+    connection.hang_up.on_write(*request->arrived_at);
+  }
   request->wait_name = {id, frame.request};
   ++connection.unanswered;
   service_.submit_numbered(connection.caller, std::move(*request),
@@ -256,6 +267,19 @@ void ClientDoor::refuse(ConnectionId id, const Connection& connection, const Sta
 }
 
 void ClientDoor::on_closed(ConnectionId id, const Status&) {
+  const auto found = connections_.find(id);
+  if (found == connections_.end()) return;
+  Connection& connection = found->second;
+  if (!connection.has_written || connection.unanswered == 0) return forget(id);
+  transport_.keep_output(id);
+  connection.is_closed = true;
+  connection.hang_up.on_closed();
+  end_upload(connection.upload);
+  const Caller caller = connection.caller;  // The last answer ends the connection.
+  end_reads(id, caller);
+}
+
+void ClientDoor::forget(ConnectionId id) {
   const auto connection = connections_.find(id);
   if (connection == connections_.end()) return;
   const auto known = by_client_.find({connection->second.caller.principal.token, connection->second.client});
@@ -265,6 +289,10 @@ void ClientDoor::on_closed(ConnectionId id, const Status&) {
   const Caller caller = connection->second.caller;
   connections_.erase(connection);
   --statistics_.connections_now;
+  end_reads(id, caller);
+}
+
+void ClientDoor::end_reads(ConnectionId id, const Caller& caller) {
   service_.drop_reads_of(caller, id);
   service_.end_waits_of(id, unavailable("the client's connection was closed"));
 }

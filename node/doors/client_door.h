@@ -42,6 +42,7 @@ class ClientDoor final : public RequestDoor {
   ClientDoor(const DoorSurroundings& node, WelcomeOf welcome);
 
   void answer(const Requester& requester, const ClientReply& reply) override;
+  HangUpWatch* hang_up_watch(ConnectionId connection) override;
 
   // Ends connections that never greet or that send a large request too slowly.
   void on_tick(const DoorTick& tick) override;
@@ -78,7 +79,10 @@ class ClientDoor final : public RequestDoor {
     uint64_t client = 0;  // as it greeted; 0: it gave none
     Upload upload;
     uint64_t unanswered = 0;
+    bool has_written = false;
+    bool is_closed = false;  // by its client; it is kept until all its requests are answered
     LoginWatch login;
+    HangUpWatch hang_up;
   };
 
   // A client's id counts only within one token, so that nobody can end the connections of another.
@@ -88,6 +92,8 @@ class ClientDoor final : public RequestDoor {
   bool on_hello(ConnectionId id, Connection& connection, const Frame& frame);
   void write_answer(ConnectionId id, Connection& connection, uint64_t request, const ClientReply& reply);
   void end(ConnectionId id);
+  void forget(ConnectionId id);
+  void end_reads(ConnectionId id, const Caller& caller);
   bool is_too_slow(ConnectionId id, Upload& upload, const DoorTick& tick);
   void end_slow_upload(ConnectionId id);
   // Each tells how many of these bytes it has used.

@@ -28,6 +28,17 @@ void Doors::answer(const Requester& requester, ClientReply&& reply) {
   answer(requester, std::as_const(reply));
 }
 
+bool Doors::has_given_up(ListenerId listener, ConnectionId connection, Duration waited) {
+  for (const Entry& entry : doors_) {
+    if (entry.listener != listener) continue;
+    HangUpWatch* watch = entry.door->hang_up_watch(connection);
+    if (watch == nullptr) return true;
+    watch->on_wait(waited);
+    return watch->has_given_up();
+  }
+  return false;
+}
+
 void Doors::on_tick(Time now) {
   for (Entry& entry : doors_) {
     if (const std::optional<DoorTick> tick = entry.ticker.take_due(now)) entry.door->on_tick(*tick);

@@ -38,6 +38,10 @@ class Doors {
   void answer(const Requester& requester, const ClientReply& reply);
   void answer(const Requester& requester, ClientReply&& reply);  // A local call gets it without a copy.
 
+  // Whether a write that has waited this long for admission must be dropped (hang_up_watch.h). That is also
+  // so if the port has ended its connection.
+  bool has_given_up(ListenerId listener, ConnectionId connection, Duration waited);
+
   // Ends connections that are stuck or whose login has ended, and calls that are overdue. Call it on every
   // tick of the loop.
   void on_tick(Time now);

@@ -13,6 +13,7 @@
 #include "node/doors/door_budget.h"
 #include "node/doors/door_ticker.h"
 #include "node/doors/gatekeeper.h"
+#include "node/doors/hang_up_watch.h"
 #include "node/doors/request_service.h"
 
 namespace ringkv {
@@ -34,6 +35,9 @@ class RequestDoor : public ListenerHandler {
   // Gets the answer to a request of RequestService::submit_numbered(). Does nothing if the connection is
   // gone.
   virtual void answer(const Requester& requester, const ClientReply& reply) = 0;
+  // Returns nullptr once the port has ended the connection. A port keeps a connection whose client has hung
+  // up until its writes are answered.
+  virtual HangUpWatch* hang_up_watch(ConnectionId connection) = 0;
   // Called when the pending numbered requests may never be answered. The port must not leave their clients
   // waiting.
   virtual void abandon_requests() { close_all(); }

@@ -32,7 +32,8 @@ class RequestService {
   // Answers the watches and waiting scans that name this connection in their `wait_name` with the error
   // `why`. A port calls it when a connection or its login ends.
   virtual void end_waits_of(uint64_t /*connection*/, const Status& /*why*/) {}
-  // Fails the gets and scans of a closed connection that still wait for admission.
+  // Fails the gets and scans of a closed connection that still wait for admission. A HangUpWatch decides
+  // about its writes.
   virtual void drop_reads_of(const Caller& /*caller*/, uint64_t /*connection*/) {}
 
   // The requests of the Redis port wait for admission without a limit, and their timeouts begin afterwards.

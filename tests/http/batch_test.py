@@ -166,19 +166,19 @@ class WithoutAQuorum(HttpTest):
 
     def test_a_running_batch_counts_against_the_memory_limit_even_if_its_client_has_gone(self):
         self.ok(self.put("held?w=2", bytes(3 * MIB)))
-        self.addCleanup(self.node.kvctl, "fault", "heal")
-        self.assertEqual(self.node.kvctl("fault", "delay", "n1", "n2", "100").returncode, DONE)
         operations = [get("held"), put("other", "v" * MIB), *[put("slow", "v")] * 900]
-        client = self.connect().send(message("POST", "/v1/batch?r=1&timeout=10m",
-                                             json.dumps({"ops": operations}).encode(), JSON))
-        wait_until(lambda: self.buffered() > 5 * MIB, "the body and the get's result to be counted", 20)
+        with frozen(self.cluster["n2"]):
+            client = self.connect().send(message("POST", "/v1/batch?r=1&timeout=10m",
+                                                 json.dumps({"ops": operations}).encode(), JSON))
+            wait_until(lambda: self.buffered() > 5 * MIB, "the body and the get's result to be counted", 20)
 
-        client.close()
+            client.close()
 
-        wait_until(lambda: self.node.json("stats")["http.connections"] == 0, "the connection to end")
-        self.assertGreater(self.buffered(), 5 * MIB)
-        self.node.kvctl("fault", "heal")
+            # The begun writes run until n2 counts as down. The node drops the others.
+            stats = self.node.json("stats")
+            self.assertEqual(stats["clients.upload_bytes"] > 5 * MIB, stats["admission.running"] > 0)
         wait_until(lambda: self.buffered() == 0, "the batch to end")
+        wait_until(lambda: self.node.json("stats")["http.connections"] == 0, "the connection to end")
 
 
 if __name__ == "__main__":

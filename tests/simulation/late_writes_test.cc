@@ -8,7 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/update_codec.h"
 #include "base/text.h"
+#include "node/doors/hang_up_watch.h"
 #include "tests/simulation/support/http_caller.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
@@ -41,6 +43,8 @@ class LateWrites : public testing::Test {
     }
     return values;
   }
+
+  double dropped() { return first_.figures().at("admission.abandoned"); }
 
   TypedRing ring_;
   const std::vector<uint32_t> owners_ = ring_.owners_of("", "k");
@@ -90,6 +94,77 @@ TEST_F(LateWrites, OverHttpAreRefusedButATimelyOneIsStamped) {
   EXPECT_EQ(caller.call(owners_[0], "PUT /v1/kv/k?timeout=10s", "", "timely").status(), 200);
   ring_.settle();
   EXPECT_EQ(stored(), "timely");
+}
+
+TEST_F(LateWrites, OfAClientThatHasHungUpAreDropped) {
+  RespCaller direct(ring_, owners_[0]);
+  HttpCaller over_http(ring_);
+  first_.freeze(Seconds(4));
+  direct.send({"SET k direct", "APPEND k !"});
+  over_http.send(owners_[0], "PUT /v1/kv/k", "", "over HTTP");
+  ring_.pass(Seconds(1));
+  direct.hang_up();
+  over_http.hang_up();
+
+  const std::string acknowledged = set_until_acknowledged();
+  ring_.settle();
+
+  EXPECT_EQ(stored(), acknowledged);
+  EXPECT_EQ(dropped(), 3);
+}
+
+TEST_F(LateWrites, OfAClientThatHasHungUpLeaveTheQueueForAdmission) {
+  // One of these values is all that the pace allows in ten seconds.
+  for (const uint32_t owner : owners_)
+    ring_.node(owner).set_load({.backlog_percent = 50, .memtable_bytes = 32'000});
+  ring_.pass(Seconds(5));
+  RespCaller direct(ring_, owners_[0]);
+  RespCaller at_once(ring_, owners_[0], "at-once");
+  ASSERT_EQ(direct.call({cat("SET large ", std::string(10'000, 'v'))}), Lines{"+OK"});
+  direct.send({"SET k queued", "SET k behind"});
+  ring_.pass(Seconds(1));
+  ASSERT_EQ(first_.figures().at("admission.waiting"), 1);
+
+  direct.hang_up();
+  at_once.send({"SET k at-once", "SET k behind"});
+  at_once.hang_up();
+  ring_.pass(Seconds(1));
+
+  EXPECT_EQ(first_.figures().at("admission.waiting"), 0);
+  EXPECT_EQ(dropped(), 4);
+  ring_.settle();
+  EXPECT_EQ(stored(), "first");
+}
+
+TEST_F(LateWrites, AreNotMistakenForThePipelineOfAClientThatClosesAtOnce) {
+  for (const uint32_t owner : owners_) ring_.node(owner).set_record_cost(std::chrono::milliseconds(10));
+  RespCaller direct(ring_, owners_[0]);
+  direct.send(Lines(100, "APPEND k !"));
+  direct.hang_up();
+
+  ring_.pass(2 * HangUpWatch::kPatience);
+  ASSERT_EQ(first_.figures().at("resp.connections"), 1) << "it has ended too soon";
+  ring_.settle();
+
+  EXPECT_EQ(stored(), cat("first", std::string(100, '!')));
+}
+
+TEST_F(LateWrites, ThatWereDroppedAreAppliedOnceIfTheirClientRepeatsThem) {
+  const std::string increment = encode_update({ringkv::Operation::increment(1)}, /*keep_going=*/false);
+  ASSERT_EQ(ring_.ask_at(owners_[0], ClientGet{.key = "k"}).status, Status());
+  std::optional<Status> outcome;
+  // The client gives its connection up, and repeats the write on a new one.
+  first_.freeze(Seconds(8));
+  ring_.client(owners_[0])
+      .submit({ClientPut{.key = "n", .change = EncodedUpdate{increment}}, Seconds(40)},
+              [&](const ClientReply& reply) { outcome = reply.status; });
+  ring_.client(owners_[0]).end_turn();
+  ASSERT_TRUE(ring_.pass_until([&] { return outcome.has_value(); }));
+  ring_.settle();
+
+  EXPECT_EQ(dropped(), 1);
+  EXPECT_EQ(*outcome, Status());
+  EXPECT_EQ(other_.call({"GET n"}), Lines{"1"});
 }
 
 TEST_F(LateWrites, AreNotMistakenForWritesThroughANodeWithAWrongClock) {

@@ -15,6 +15,7 @@
 #include "base/requests/client_message.h"
 #include "base/security/principal.h"
 #include "base/time.h"
+#include "node/doors/hang_up_watch.h"
 #include "node/doors/http/http_errors.h"
 #include "node/doors/http/parameters.h"
 #include "node/doors/request_service.h"
@@ -33,7 +34,11 @@ struct HttpCall {
   // Submits a request to this node on behalf of the caller. `done` is called exactly once, perhaps from
   // within this call. The timeout of a write counts from the arrival of the HTTP request.
   void submit(ClientRequest asked, RequestService::Done done) const {
-    if (std::holds_alternative<ClientPut>(asked.body)) asked.arrived_at = arrived_at;
+    if (std::holds_alternative<ClientPut>(asked.body)) {
+      asked.arrived_at = arrived_at;
+      asked.wait_name.connection = connection;
+      if (hang_up != nullptr) hang_up->on_write(arrived_at);
+    }
     service->submit(caller, std::move(asked), std::move(done));
   }
 
@@ -44,9 +49,8 @@ struct HttpCall {
 
   // Like submit(), for a request that waits for a change. The wait ends with the connection or the login.
   void submit_wait(ClientRequest asked, RequestService::Done done) const {
-    const Result<ConnectionId> connection = begin_wait();
-    if (!connection.ok()) return done({.status = connection.status()});
-    asked.wait_name.connection = *connection;
+    if (Status status = begin_wait(); !status.ok()) return done({.status = std::move(status)});
+    asked.wait_name.connection = connection;
     submit(std::move(asked), std::move(done));
   }
 
@@ -68,7 +72,9 @@ struct HttpCall {
   RequestService* service = nullptr;
   std::function<void(const HttpResponse&)> on_response;
   Time arrived_at = {};
-  std::function<Result<ConnectionId>()> begin_wait = {};  // OVERLOADED if too many connections wait
+  ConnectionId connection = 0;
+  HangUpWatch* hang_up = nullptr;           // `on_response` keeps it alive.
+  std::function<Status()> begin_wait = {};  // OVERLOADED if too many connections wait
 };
 
 using HttpCallPtr = std::shared_ptr<HttpCall>;

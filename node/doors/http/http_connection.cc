@@ -50,7 +50,8 @@ HttpConnection::HttpConnection(Shared& shared, ConnectionId id, Remote remote)
     : shared_(shared),
       id_(id),
       remote_(std::move(remote)),
-      login_(shared.node.gatekeeper, shared.node.clock) {
+      login_(shared.node.gatekeeper, shared.node.clock),
+      hang_up_(shared.node.transport, shared.node.clock, id) {
   // The first request is the login.
   const bool must_log_in = shared.node.gatekeeper.mode() == TlsMode::kRequired;
   enter(State::kIdle, must_log_in || remote_.is_extra ? kHeaderWithin : shared.idle_max);
@@ -182,10 +183,12 @@ void HttpConnection::dispatch(size_t bytes_behind) {
       .on_response =
           [connection = shared_from_this()](const HttpResponse& response) { connection->respond(response); },
       .arrived_at = shared_.node.transport.arrival_of(id_, bytes_behind, shared_.node.clock.now()),
+      .connection = id_,
+      .hang_up = &hang_up_,
       .begin_wait = [this] { return begin_wait(); }}));  // `on_response` keeps this connection alive.
 }
 
-Result<ConnectionId> HttpConnection::begin_wait() {
+Status HttpConnection::begin_wait() {
   if (shared_.waits >= shared_.waits_max) {
     ++shared_.refused_requests;
     framing_.keep_alive = false;
@@ -195,7 +198,7 @@ Result<ConnectionId> HttpConnection::begin_wait() {
   }
   ++shared_.waits;
   is_waiting_ = true;
-  return id_;
+  return {};
 }
 
 // The transport keeps pipelined requests until their turn comes. Returns how many bytes to drop instead.
@@ -299,6 +302,17 @@ void HttpConnection::end_slow_upload() {
 void HttpConnection::end() {
   shared_.node.transport.close(id_);
   release();
+}
+
+void HttpConnection::on_hung_up() {
+  const bool may_write = state_ == State::kAnswering && !is_read_ && !is_waiting_;
+  if (!may_write) return release();
+  shared_.node.transport.keep_output(id_);
+  hang_up_.on_closed();
+  drops_input_ = true;
+  held_bytes_ = 0;
+  reserve(answered_body_bytes_);
+  shared_.node.service.drop_reads_of(*caller_, id_);
 }
 
 void HttpConnection::release() {

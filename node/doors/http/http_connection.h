@@ -52,8 +52,9 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
 
   // Closes the connection. The transport still sends its output for a few seconds.
   void end();
-  // Call this instead of end() if the transport has already closed the connection.
-  void release();
+  // The client has closed the connection. A request that may write is still answered.
+  void on_hung_up();
+  HangUpWatch& hang_up_watch() { return hang_up_; }
 
  private:
   enum class State : uint8_t {
@@ -72,19 +73,21 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   void on_body_grown();
   void end_slow_upload();
   void dispatch(size_t bytes_behind);
-  Result<ConnectionId> begin_wait();
+  Status begin_wait();
   size_t hold_input(size_t bytes);
   bool reserve(size_t bytes);
   void respond(const HttpResponse& response);
   void refuse_and_close(const HttpResponse& refusal);
   void refuse_for_now(const HttpResponse& refusal);
   void enter(State state, Duration patience);
+  void release();
 
   Shared& shared_;
   const ConnectionId id_;
   const Remote remote_;
   std::optional<Caller> caller_;  // the caller of the latest admitted request
   LoginWatch login_;
+  HangUpWatch hang_up_;
   HttpRequestParser parser_;
   State state_ = State::kIdle;
   Time deadline_;
@@ -96,7 +99,8 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   size_t answered_body_bytes_ = 0;
   size_t held_bytes_ = 0;    // pipelined requests that wait in the transport
   size_t served_bytes_ = 0;  // input that was processed but not yet reported to the transport
-  // Input was dropped because it did not fit in the budget. The connection closes after the current response.
+  // Input was dropped because it did not fit in the budget, or the client has hung up. The connection closes
+  // after the current response.
   bool drops_input_ = false;
   size_t counted_body_bytes_ = 0;  // body bytes of the current request that `progress_` has counted
   ProgressWatch progress_;

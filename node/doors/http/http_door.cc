@@ -49,6 +49,11 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
   add_console_routes(routes());
 }
 
+HangUpWatch* HttpDoor::hang_up_watch(ConnectionId connection) {
+  const auto found = connections_.find(connection);
+  return found == connections_.end() ? nullptr : &found->second->hang_up_watch();
+}
+
 void HttpDoor::on_tick(const DoorTick& tick) {
   for (const auto& connection : all_connections()) connection->check_time(tick);
 }
@@ -85,7 +90,7 @@ size_t HttpDoor::on_bytes(ConnectionId connection, std::string_view available) {
 }
 
 void HttpDoor::on_closed(ConnectionId connection, const Status&) {
-  std::shared_ptr(connections_.at(connection))->release();
+  std::shared_ptr(connections_.at(connection))->on_hung_up();
 }
 
 }  // namespace ringkv

@@ -34,6 +34,7 @@ class HttpDoor final : public RequestDoor {
   void abandon_requests() override {}
   void close_all() override;
 
+  HangUpWatch* hang_up_watch(ConnectionId connection) override;
   void on_tick(const DoorTick& tick) override;
   // The interval is short, because a connection that ends with a large response is closed only on a tick. A
   // client that reads until the connection closes has to wait for that tick.

@@ -31,7 +31,8 @@ RespConnection::RespConnection(RespPort& port, ConnectionId id, const Remote& re
       session_{port, id, remote},
       shared_{session_, RespMemory(port.node.budget)},
       log_in_by_(port.node.clock.now() + kLoginWithin),
-      login_(port.node.gatekeeper, port.node.clock) {
+      login_(port.node.gatekeeper, port.node.clock),
+      hang_up_(port.node.transport, port.node.clock, id) {
   progress_.begin_window(port.node.clock.now());
 }
 
@@ -109,7 +110,9 @@ void RespConnection::accept(RespTask task, size_t bytes_behind) {
   runs_.emplace_back(shared_, number, std::move(task.job), std::move(task.reply), task.argument_bytes);
   if (task.may_write) {
     const Time now = node().clock.now();
-    runs_.back().set_arrival(node().transport.arrival_of(session_.id, bytes_behind, now), now);
+    const Time arrived_at = node().transport.arrival_of(session_.id, bytes_behind, now);
+    runs_.back().set_arrival(arrived_at, now);
+    runs_.back().set_write_arrival(arrived_at);
   }
   if (task.then == RespTask::Then::kLoggedOut) check_logged_in();
   if (task.then == RespTask::Then::kClose) stop_reading();
@@ -174,6 +177,7 @@ void RespConnection::advance() {
       const bool is_wanted =
           next.number == MissingDatabases::kRequestOfCreation || (run != nullptr && !run->is_done());
       if (!is_wanted || missing_databases_.holds_back(next)) continue;
+      if (run != nullptr && run->write_arrival()) hang_up_.on_write(*run->write_arrival());
       node().service.submit_numbered(
           *session_.caller, std::move(next.request),
           {.connection = session_.id, .request = next.number, .door = kRespListener.id});
@@ -283,25 +287,25 @@ void RespConnection::check_progress(const DoorTick& tick) {
 }
 
 void RespConnection::on_hung_up() {
-  disconnect(State::kHungUp);
+  node().transport.keep_output(session_.id);
+  state_ = State::kHungUp;
+  hang_up_.on_closed();
+  // A write that is already running also shows how long the client has waited.
+  for (const RespRun& run : runs_) {
+    if (!run.is_done() && run.write_arrival()) hang_up_.on_write(*run.write_arrival());
+  }
   stop_reading();
   advance();
 }
 
 void RespConnection::end() {
   if (state_ == State::kEnded) return;
-  if (is_connected()) node().transport.close(session_.id);
-  disconnect(State::kEnded);
+  node().transport.close(session_.id);
+  node().budget.remove(session_.id);
+  --session_.port.connections;
+  state_ = State::kEnded;
   on_ended_();
   if (session_.caller) node().service.drop_reads_of(*session_.caller, session_.id);
-}
-
-void RespConnection::disconnect(State next) {
-  if (is_connected()) {
-    node().budget.remove(session_.id);
-    --session_.port.connections;
-  }
-  state_ = next;
 }
 
 }  // namespace ringkv

@@ -49,9 +49,10 @@ class RespConnection {
   // sends the notification.
   void announce_master(const std::vector<std::string>& candidates);
 
-  // The transport has closed the connection. The writes that were accepted still run, as in Redis.
+  // The client has closed the connection. The writes that were accepted are still answered. They run as in
+  // Redis, unless the client has given up on them.
   void on_hung_up();
-  bool is_connected() const { return state_ == State::kOpen || state_ == State::kClosing; }
+  HangUpWatch& hang_up_watch() { return hang_up_; }
   // Accepts no more commands. The connection closes once the accepted ones have their replies.
   void stop_reading();
   // Closes the connection at once, and starts no more commands.
@@ -61,11 +62,12 @@ class RespConnection {
   enum class State : uint8_t {
     kOpen,
     kClosing,  // The connection accepts no more commands, and closes once all replies are sent.
-    kHungUp,
+    kHungUp,   // The same, but it waits only for the replies up to the last write.
     kEnded,
   };
 
   const DoorSurroundings& node() const { return session_.port.node; }
+  bool is_connected() const { return state_ != State::kEnded; }
   bool must_log_in() const;
   bool must_save_memory() const;
   bool is_pipeline_full() const;
@@ -82,7 +84,6 @@ class RespConnection {
   void write_replies();
   void write_reply(RespRun& run);
   void check_progress(const DoorTick& tick);
-  void disconnect(State next);
 
   const std::function<void()> on_ended_;
   State state_ = State::kOpen;
@@ -104,6 +105,7 @@ class RespConnection {
 
   Time log_in_by_;
   LoginWatch login_;
+  HangUpWatch hang_up_;
   ProgressWatch progress_;
 };
 

@@ -11,6 +11,11 @@ void RespDoor::answer(const Requester& requester, const ClientReply& reply) {
   if (found != connections_.end()) std::shared_ptr(found->second)->on_reply(requester.request, reply);
 }
 
+HangUpWatch* RespDoor::hang_up_watch(ConnectionId connection) {
+  const auto found = connections_.find(connection);
+  return found == connections_.end() ? nullptr : &found->second->hang_up_watch();
+}
+
 void RespDoor::on_tick(const DoorTick& tick) {
   // The other sentinels need a few seconds to notice the cut. Until then, they would send the clients back.
   constexpr uint64_t kCloseAfterTicks = 5;
@@ -47,10 +52,7 @@ void RespDoor::add_to(Metrics& metrics) const {
   metrics.gauge("resp.connections", port_.connections, "Open connections to the Redis port.");
 }
 
-bool RespDoor::owns(ConnectionId connection) const {
-  const auto found = connections_.find(connection);
-  return found != connections_.end() && found->second->is_connected();
-}
+bool RespDoor::owns(ConnectionId connection) const { return connections_.contains(connection); }
 
 void RespDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
   const auto forget = [this, connection] { connections_.erase(connection); };

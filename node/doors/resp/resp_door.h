@@ -32,6 +32,7 @@ class RespDoor final : public RequestDoor {
   void on_tick(const DoorTick& tick) override;
   // Also closes the connections that have not logged in within the time limit.
   void check_logins(Time now) override;
+  HangUpWatch* hang_up_watch(ConnectionId connection) override;
   void close_all() override;
 
   void add_to(Metrics& metrics) const override;

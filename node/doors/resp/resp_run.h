@@ -72,6 +72,9 @@ class RespRun {
   // Called once the connection has accepted the command. Any later delay is caused by the node itself, and
   // does not count toward the timeouts of the command's writes.
   void on_accepted() { arrived_at_.reset(); }
+  // When a command that may write has arrived. Unlike its timeout, this includes all later delays.
+  void set_write_arrival(Time arrived_at) { write_arrival_ = arrived_at; }
+  std::optional<Time> write_arrival() const { return write_arrival_; }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
   // Extends the deadline so that the timeout counts from `from`. A request of this run may wait for admission
@@ -114,6 +117,7 @@ class RespRun {
   size_t unanswered_writes_ = 0;
   Time deadline_;  // the latest deadline of the run's requests
   std::optional<Time> arrived_at_;
+  std::optional<Time> write_arrival_;
   Duration socket_wait_{};
   bool may_have_written_ = false;
   size_t result_bytes_ = 0;

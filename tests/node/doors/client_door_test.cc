@@ -229,6 +229,20 @@ TEST_F(ClientDoorTranscript, ALargeRequestThatOutgrowsTheRoomIsRefusedAndItsConn
   EXPECT_EQ(doors.budget().upload_bytes(), size_t{218} << 20) << "one has finished, and one has hung up";
 }
 
+TEST_F(ClientDoorTranscript, AClosedConnectionIsKeptUntilItsWriteIsAnswered) {
+  const ConnectionId id = greeted();
+  say(id, put(1));
+  door.on_closed(id, {});
+  EXPECT_FALSE(doors.has_given_up(kClientListener.id, id, Duration()));
+  EXPECT_TRUE(doors.has_given_up(kClientListener.id, id, HangUpWatch::kPatience));
+
+  door.answer(asked.at(0), {.status = unavailable("dropped")});
+
+  EXPECT_NE(transport.sent(id).find("dropped"), std::string::npos);
+  EXPECT_FALSE(is_open(id));
+  EXPECT_FALSE(door.owns(id));
+}
+
 TEST_F(ClientDoorTranscript, AnUploadBelowTheMinimumRateIsEndedAndItsClientIsNamed) {
   const std::string frame = put(kValueBytesMax);
   const std::string_view whole = frame;

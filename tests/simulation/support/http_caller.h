@@ -34,15 +34,20 @@ class HttpCaller final : private TransportHandler {
 
   // `request` is the method and the target. Each line of `headers` ends in CRLF.
   Response call(uint32_t node, std::string_view request, std::string_view headers, std::string_view body) {
+    send(node, request, headers, body);
+    CHECK(ring_.pass_until([this] { return closed_; }));
+    return response_;
+  }
+  // Like call(), but doesn't wait.
+  void send(uint32_t node, std::string_view request, std::string_view headers, std::string_view body) {
     request_ =
         cat(request, " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: ", body.size(),
             "\r\n", headers, "\r\n", body);
     response_ = {};
     closed_ = false;
-    host_.connect(ring_.node(node).http_address(), {});
-    CHECK(ring_.pass_until([this] { return closed_; }));
-    return response_;
+    connection_ = host_.connect(ring_.node(node).http_address(), {});
   }
+  void hang_up() { host_.close(connection_); }
 
  private:
   void on_accepted(ConnectionId, ListenerId, const Remote&) override {}
@@ -57,6 +62,7 @@ class HttpCaller final : private TransportHandler {
 
   SmallRing& ring_;
   SimulatedHost host_;
+  ConnectionId connection_ = 0;
   std::string request_;
   Response response_;
   bool closed_ = false;

@@ -41,6 +41,7 @@ class RespCaller final : private TransportHandler {
     send(commands);
     return replies();
   }
+  void hang_up() { host_.close(connection_); }
 
  private:
   void on_accepted(ConnectionId, ListenerId, const Remote&) override {}

@@ -176,7 +176,8 @@ TEST_F(HttpDoorTest, AClientThatHangsUpLeavesNothingBehind) {
   answer({.body = PutReceipt{}});
 
   EXPECT_EQ(budget_.upload_bytes(), 0U);
-  EXPECT_EQ(transport_.sent(id), "");
+  EXPECT_EQ(status_of(id), "HTTP/1.1 200") << "the client may have closed only its side";
+  EXPECT_FALSE(door_.owns(id));
 }
 
 TEST_F(HttpDoorTest, TheLastResponseMayTakeLongWhileTheClientReadsIt) {

@@ -125,7 +125,24 @@ TEST_F(RespDoorTest, AfterAHangUpWritesGoOnAndReadsStop) {
   answer(0, result({.number = 1}));
   answer(0, {.body = ScanPage{.after = "more"}});
   EXPECT_TRUE(asked_.empty());
-  EXPECT_EQ(transport_.sent(id), "");
+  EXPECT_EQ(transport_.sent(id), ":1\r\n:1\r\n") << "the client may have closed only its side";
+  EXPECT_FALSE(door_.owns(id));
+}
+
+TEST_F(RespDoorTest, OnlyAClientThatHasWaitedBeforeItsHangUpHasGivenUpOnItsQueuedCommands) {
+  const ConnectionId waited = accept();
+  send(waited, "INCR a\r\nINCR a\r\n");
+  pass(1);
+  const ConnectionId at_once = accept();
+  send(at_once, "INCR b\r\nINCR b\r\n");
+  for (const ConnectionId id : {waited, at_once}) door_.on_closed(id, {});
+
+  pass(1);
+  answer(0, result({.number = 1}));
+  answer(0, result({.number = 1}));
+
+  EXPECT_TRUE(door_.hang_up_watch(waited)->has_given_up());
+  EXPECT_FALSE(door_.hang_up_watch(at_once)->has_given_up());
 }
 
 TEST_F(RespDoorTest, ALargeCommandThatStallsIsEndedAndFreesTheBudget) {
