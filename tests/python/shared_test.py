@@ -1,5 +1,6 @@
 """Several processes open one directory with shared=True."""
 import asyncio
+import json
 import os
 import shutil
 import signal
@@ -187,6 +188,19 @@ class Takeover(Sharing):
             self.open_shared()
         holder.send_signal(signal.SIGCONT)
         self.assertEqual((db.get("k").values, self.holder()), ([], holder.pid))
+
+    def test_a_frozen_holder_drops_the_write_of_a_process_that_has_ended(self):
+        holder, other = self.start_member(), self.start_member()
+        self.ask(other, "db.put('k', b'first')")
+        holder.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, holder.pid, os.WSTOPPED | os.WNOWAIT)
+        self.assertIn("may have been written", self.ask(other, "db.put('k', b'late', timeout=1)"))
+        other.kill()
+        other.wait()
+        holder.send_signal(signal.SIGCONT)
+        wait_until(lambda: json.loads(kvctl("--data", self.data, "--json", "stats").stdout)["admission.abandoned"] == 1,
+                   "the write to be dropped")
+        self.assertEqual(self.ask(holder, "db.get('k').values"), "[b'first']")
 
     def test_a_takeover_founds_no_store_and_opens_no_other(self):
         holder, other = self.start_member(bootstrap=True), self.start_member(bootstrap=True)
