@@ -1,0 +1,40 @@
+// What each call does to a key if the calls come one after another. This is the user's view, and knows
+// nothing of versions or owners.
+//
+// A key holds a set of values. A put without a context may leave the values of other puts beside its own. A
+// write with a context replaces exactly what its get has shown. Every other write replaces all values, except
+// that expire and persist keep them all. In a last-writer-wins bucket, every write replaces the one value.
+//
+// The model doesn't join siblings. A key that gets writes with contexts must therefore get no appends,
+// increments, or operations on hashes and sets.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "ringkv/update.h"
+#include "tools/simulation/history/key_call.h"
+
+namespace ringkv::simulation {
+
+// A blind put may miss a put that has ended at most this long before it began.
+inline constexpr Duration kBlindPutLag = std::chrono::milliseconds(200);
+
+struct HeldValue {
+  const KeyCall* writer = nullptr;  // Expire and persist don't change it.
+  Value value = {};                 // Its own expiry is not used.
+  uint64_t expiry_days = 0;
+};
+using HeldValues = std::vector<HeldValue>;
+
+struct CallRules {
+  bool last_writer_wins = false;
+  bool may_miss_concurrent_puts = false;  // It applies to a delete without a context.
+};
+
+// Returns all that the key may hold after the call. The list is empty if the call can't have had its answer.
+// The results point to `call`.
+std::vector<HeldValues> states_after(const HeldValues& held, const KeyCall& call, CallRules rules);
+
+}  // namespace ringkv::simulation
