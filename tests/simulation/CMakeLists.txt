@@ -11,7 +11,7 @@ set(run_seeds [[
   seeds=$1
   [ -z "$TEST_ONCE" ] || seeds=1
   [ -z "$RINGKV_LONG" ] || seeds=$2
-  exec "$0" --seeds "$seeds" --mode "$3" --nodes 5 --minutes "${6:-5}" --jobs 2 --tls "${4:-off}" $5]])
+  exec "$0" --seeds "$seeds" --mode "$3" --nodes "${7:-5}" --minutes "${6:-5}" --jobs 2 --tls "${4:-off}" $5]])
 add_test(NAME simulation_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 30 220 safety)
 add_test(NAME simulation_liveness_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 10 80 liveness)
 add_test(NAME simulation_update_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 6 150 safety off --updates)
@@ -47,6 +47,12 @@ add_test(NAME simulation_restore_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FIL
 add_test(NAME simulation_restore_site_seeds
   COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 60 safety ca "--restores --ordered --sites" 0.5)
 set_tests_properties(simulation_restore_seeds simulation_restore_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+add_test(NAME simulation_race_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off --races 0.5)
+add_test(NAME simulation_race_switch_seeds
+  COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 100 safety off "--races --race-mix first-updates" 0.25 3)
+add_test(NAME simulation_race_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off "--races --sites" 0.5)
+set_tests_properties(simulation_race_seeds simulation_race_switch_seeds simulation_race_site_seeds
+  PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 add_test(NAME simulation_site_seeds COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 4 60 safety off --sites)
 set_tests_properties(simulation_site_seeds PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 # In this run, a pull is still under way when the copies become equal.

@@ -402,9 +402,10 @@ size_t Peace::connections_max() const {
   const size_t of_registers =
       ring_.registers() == nullptr ? 0 : ring_.registers()->load().client_names().size();
   const size_t scanners = ring_.indexes() == nullptr ? 0 : ring_.indexes()->client_names().size();
+  const size_t racers = ring_.race_load() == nullptr ? 0 : ring_.race_load()->machines().size();
   constexpr size_t kOfColdKeys = 1;
   return ring_.workload().client_names().size() + kOfColdKeys + users + updaters + watchers + of_registers +
-         scanners + kConnectionsPerPeer * ring_.nodes().size();
+         scanners + racers + kConnectionsPerPeer * ring_.nodes().size();
 }
 
 }  // namespace ringkv::simulation

@@ -66,6 +66,17 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
                "Clients also write to indexed buckets and scan them, while indexes are dropped and created");
   app.add_flag("--restores", flags.restores,
                "Clients also restore keys by bulk imports, over what others write");
+  CLI::Option* races = app.add_flag(
+      "--races", flags.races,
+      "Puts, deletes, updates and scripts race on single keys, and must act as in some order. Messages and "
+      "disks are delayed, but nothing fails");
+  app.add_option(
+         "--race-mix", flags.race_mix,
+         "Which calls race. first-updates: each bucket is left after its first updates. puts: there are "
+         "no updates. updates: there are no puts or deletes")
+      ->check(CLI::IsMember({"all", "first-updates", "puts", "updates"}))
+      ->capture_default_str()
+      ->needs(races);
   CLI::Option* sites = app.add_flag(
       "--sites", flags.sites,
       "The ring has several sites, which are cut off, join, leave and die. Requests are local or global. "
@@ -126,6 +137,20 @@ TlsUse chosen_tls(const SeedFlags& flags) {
   return flags.tls == "enable" ? TlsUse::kEnabledLater : TlsUse::kOff;
 }
 
+std::optional<RaceMix> chosen_races(const SeedFlags& flags) {
+  if (!flags.races) return std::nullopt;
+  if (flags.race_mix == "first-updates") return RaceMix::kFirstUpdates;
+  if (flags.race_mix == "puts") return RaceMix::kPuts;
+  return flags.race_mix == "updates" ? RaceMix::kUpdates : RaceMix::kAll;
+}
+
+// The racing clients need a plain Redis port, a healthy cluster, and owners that answer before a hint is
+// made.
+bool allows_races(const SeedFlags& flags) {
+  return flags.mode == "safety" && flags.tls == "off" && !flags.ageing && !flags.long_links &&
+         !flags.consistent && !flags.atomic && !flags.backups;
+}
+
 Result<Numbers> chosen_operations(const SeedFlags& flags) {
   return flags.only_operations == kNone ? Numbers() : numbers_from(flags.only_operations);
 }
@@ -154,6 +179,11 @@ std::optional<int> read_flags(int argc, const char* const* argv, SeedFlags& flag
   if (flags.ageing && flags.mode != "safety") return tools::refuse(app, "--ageing needs --mode safety");
   if (flags.sites && (flags.mode != "safety" || flags.ageing || flags.long_links))
     return tools::refuse(app, "--sites needs --mode safety, and doesn't go with --ageing or --long-links");
+  if (flags.races && !allows_races(flags)) {
+    return tools::refuse(app,
+                         "--races needs --mode safety and --tls off, and doesn't go with --ageing, "
+                         "--long-links, --consistent, --atomic or --backups");
+  }
   if (!flags.trace.empty() && flags.seeds > 1)
     return tools::refuse(app, "--trace is for one seed: leave --seeds out");
   return std::nullopt;
@@ -178,7 +208,8 @@ SimulationSettings settings_of(const SeedFlags& flags) {
                               .sites = flags.sites,
                               .layout = flags.layout,
                               .indexes = flags.indexes,
-                              .restores = flags.restores};
+                              .restores = flags.restores,
+                              .races = chosen_races(flags)};
   if (!flags.only_faults.empty()) settings.only_faults = chosen_strikes(flags);
   if (!flags.only_operations.empty()) settings.only_operations = *chosen_operations(flags);
   return settings;
@@ -199,6 +230,8 @@ std::string command_of(const SeedFlags& flags, uint64_t seed) {
   if (flags.backups) command += " --backups";
   if (flags.indexes) command += " --indexes";
   if (flags.restores) command += " --restores";
+  if (flags.races) command += " --races";
+  if (flags.race_mix != "all") command += cat(" --race-mix ", flags.race_mix);
   if (flags.sites) command += " --sites";
   if (!flags.layout.empty()) command += cat(" --layout ", flags.layout);
   if (!flags.only_faults.empty()) command += cat(" --only-faults ", flags.only_faults);

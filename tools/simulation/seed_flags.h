@@ -29,6 +29,8 @@ struct SeedFlags {
   bool backups = false;
   bool indexes = false;
   bool restores = false;
+  bool races = false;
+  std::string race_mix = "all";
   bool sites = false;
   std::string layout;
   uint32_t jobs = 1;

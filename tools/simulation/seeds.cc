@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "ringkv/text.h"
 #include "ringkv/version.h"
+#include "tools/simulation/checkers/order_checker.h"
 #include "tools/simulation/shrinker.h"
 
 namespace ringkv::simulation {
@@ -44,6 +45,7 @@ std::string text_of(const SimulationResult& result) {
   return cat(result.operations, " operations (", percent, " % ok, ", result.unknown, " unknown) in ",
              result.lives, " lives and ", result.rings, " rings with ", result.power_cuts, " power cuts, ",
              result.events, " events", updates, atomic,
+             result.raced_calls == 0 ? "" : cat("; ", result.raced_calls, " racing calls judged"),
              moments_in(result) == 0 ? "" : cat("; ", moments_in(result), " moments backed up"));
 }
 
@@ -123,6 +125,7 @@ void Seeds::add(const SimulationResult& result) {
   sum_.unknown += result.unknown;
   sum_.updates += result.updates;
   sum_.updates_acknowledged += result.updates_acknowledged;
+  sum_.raced_calls += result.raced_calls;
   sum_.lives += result.lives;
   sum_.rings += result.rings;
   sum_.power_cuts += result.power_cuts;
@@ -145,6 +148,8 @@ bool Seeds::report(uint64_t seed, const SimulationResult& result) const {
 // Of the first one alone: the others may well break for the same reason.
 void Seeds::shrink(uint64_t seed, const SimulationResult& failed) const {
   if (flags_.shrink_s == 0 || failed.violation->invariant == kDeterminism) return;
+  if (failed.violation->invariant == kOrderInvariant)
+    return;  // Its message already lists the few calls that matter.
   SimulationSettings settings = settings_;
   settings.seed = seed;
   const Shrinker::Shrunk shrunk =
@@ -177,7 +182,7 @@ void Seeds::report_sum(double cpu_seconds) const {
 }
 
 bool Seeds::met_everything() const {
-  if (!flags_.plant.empty() || flags_.faults != "all" || flags_.nodes < 5 ||
+  if (!flags_.plant.empty() || flags_.faults != "all" || flags_.races || flags_.nodes < 5 ||
       static_cast<double>(flags_.seeds) * flags_.minutes < kLongMinutes)
     return true;
   bool all = true;

@@ -127,6 +127,7 @@ SimulatedRing::SimulatedRing(const SimulationSettings& settings)
   if (settings_.make_workload) add_user_load();
   if (settings_.updates) add_update_load();
   if (settings_.ordered) add_watch_load();
+  if (settings_.races) add_race_load();
   if (settings_.consistent) add_registers();
   if (settings_.indexes) add_indexes();
   if (settings_.restores) restorer_ = std::make_unique<Restorer>(world_, *workload_, restorer_settings());
@@ -198,6 +199,9 @@ void SimulatedRing::add_sites() {
   for (size_t i = 0; i < clients.size(); ++i) sites_->links().add(clients[i], workload_->site_of_client(i));
   const std::vector<std::string> updaters = update_load_->client_names();
   for (size_t i = 0; i < nodes_.size(); ++i) sites_->links().add(updaters[1 + i], nodes_[i]->site());
+  if (race_load_ != nullptr) {
+    for (const RaceLoad::Machine& racer : race_load_->machines()) sites_->links().add(racer.name, racer.site);
+  }
   if (indexes_ == nullptr) return;
   const std::vector<std::string> scanners = indexes_->client_names();
   for (size_t i = 0; i < nodes_.size(); ++i) sites_->links().add(scanners[i], nodes_[i]->site());
@@ -413,6 +417,28 @@ void SimulatedRing::add_watch_load() {
   for (uint32_t i = 0; i < settings_.nodes; ++i)
     settings.nodes.push_back({nodes_[i]->name(), nodes_[i]->client_addresses()});
   watch_load_ = std::make_unique<WatchLoad>(world_, network_, history_, std::move(settings));
+}
+
+void SimulatedRing::add_race_load() {
+  RaceLoad::Settings settings{.mix = settings_.races.value_or(RaceMix::kAll),
+                              .seed = hash_bytes(settings_.seed, "races")};
+  for (const auto& node : nodes_)
+    settings.nodes.push_back({node->client_addresses(), node->resp_address(), node->site()});
+  settings.is_known_to_all = [this](const std::string& bucket) {
+    return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
+      return node->serving() && node->life()->ring().description().find_bucket(bucket) != nullptr;
+    });
+  };
+  settings.owners_of = [this](const RacedKey& key) {
+    const Ring& ring = *newest_ring();
+    std::vector<size_t> owners;
+    for (const uint16_t position : ring.preference_list(ring.partition(key.bucket, key.name))) {
+      const auto is_it = [&](const auto& node) { return node->node() == ring.member(position).node; };
+      owners.push_back(std::find_if(nodes_.begin(), nodes_.end(), is_it) - nodes_.begin());
+    }
+    return owners;
+  };
+  race_load_ = std::make_unique<RaceLoad>(world_, network_, std::move(settings));
 }
 
 void SimulatedRing::add_registers() {
@@ -737,6 +763,7 @@ SimulationResult SimulatedRing::result() {
     result.updates = update_load_->updates();
     result.updates_acknowledged = update_load_->acknowledged();
   }
+  if (race_load_ != nullptr) result.raced_calls = race_load_->calls_judged();
   result.lives = watch_.boots();
   result.rings = watch_.rings();
   result.power_cuts = history_.power_cuts().size();

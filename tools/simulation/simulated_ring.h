@@ -27,6 +27,7 @@
 #include "tools/simulation/simulation.h"
 #include "tools/simulation/sites/site_run.h"
 #include "tools/simulation/workload/cold_keys.h"
+#include "tools/simulation/workload/race_load.h"
 #include "tools/simulation/workload/restorer.h"
 #include "tools/simulation/workload/update_load.h"
 #include "tools/simulation/workload/user_load.h"
@@ -87,11 +88,13 @@ class SimulatedRing {
   UserLoad* user_load() const { return user_load_.get(); }        // nullptr: none
   UpdateLoad* update_load() const { return update_load_.get(); }  // the same
   WatchLoad* watch_load() const { return watch_load_.get(); }     // the same
+  RaceLoad* race_load() const { return race_load_.get(); }        // the same
   RegisterRun* registers() const { return registers_.get(); }     // the same
   IndexRun* indexes() const { return indexes_.get(); }            // the same
   SiteRun* sites() const { return sites_.get(); }                 // the same
   Twin* twin() const { return twin_.get(); }                      // the same
   Nemesis& nemesis() const { return *nemesis_; }
+  SimulatedNetwork& network() { return network_; }
   Strikes& strikes() { return strikes_; }
   History& history() { return history_; }
   const ClusterWatch& watch() const { return watch_; }
@@ -109,6 +112,7 @@ class SimulatedRing {
   void add_user_load();
   void add_update_load();
   void add_watch_load();
+  void add_race_load();
   void add_registers();
   void add_indexes();
   void watch_frames();
@@ -171,6 +175,7 @@ class SimulatedRing {
   std::unique_ptr<UserLoad> user_load_;
   std::unique_ptr<UpdateLoad> update_load_;
   std::unique_ptr<WatchLoad> watch_load_;
+  std::unique_ptr<RaceLoad> race_load_;
   std::unique_ptr<RegisterRun> registers_;
   std::unique_ptr<IndexRun> indexes_;
   std::unique_ptr<Nemesis> nemesis_;

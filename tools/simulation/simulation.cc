@@ -8,6 +8,7 @@
 #include "tools/simulation/consistent/backups/backup_run.h"
 #include "tools/simulation/core_progress.h"
 #include "tools/simulation/peace.h"
+#include "tools/simulation/races.h"
 #include "tools/simulation/simulated_ring.h"
 
 namespace ringkv::simulation {
@@ -66,10 +67,15 @@ void end_indexes(SimulatedRing& ring) {
   ring.note(ring.indexes()->violation());
 }
 
+SimulationSettings with_allowed_faults(SimulationSettings settings) {
+  if (settings.races) settings.faults = harmless_faults(settings.faults);
+  return settings;
+}
+
 }  // namespace
 
 SimulationResult simulate(const SimulationSettings& settings) {
-  SimulatedRing ring(settings);
+  SimulatedRing ring(with_allowed_faults(settings));
   std::optional<Ageing> ageing;
   if (settings.ageing) ageing.emplace(ring, settings.seed);
   ring.found();
@@ -78,6 +84,8 @@ SimulationResult simulate(const SimulationSettings& settings) {
   if (settings.consistent) ring.nemesis().aim_at_rounds();
   if (ageing) {
     ageing->run(settings.duration);
+  } else if (settings.races) {
+    run_races(ring, settings.duration, settings.seed);
   } else if (ring.user_load() != nullptr) {
     pass_with_user(ring, settings.duration);
   } else {

@@ -10,6 +10,7 @@
 #include "ringkv/simulation.h"
 #include "tools/simulation/history/history.h"
 #include "tools/simulation/nemesis/tls_operator.h"
+#include "tools/simulation/workload/race_mix.h"
 #include "tools/simulation/world/faults.h"
 #include "tools/simulation/world/number_ranges.h"
 #include "tools/simulation/world/sightings.h"
@@ -44,9 +45,10 @@ struct SimulationSettings {
   bool backups = false;     // They also back up moments (consistent/backups/). It needs `atomic`.
   bool sites =
       false;  // The layout then decides the number of nodes (sites/site_layout.h). Clients also update.
-  std::string layout = {};  // the copies in each site; if it is empty, the seed chooses
-  bool indexes = false;     // Clients also scan indexes (indexes/index_run.h).
-  bool restores = false;    // They also restore keys by runs (workload/restorer.h).
+  std::string layout = {};            // the copies in each site; if it is empty, the seed chooses
+  bool indexes = false;               // Clients also scan indexes (indexes/index_run.h).
+  bool restores = false;              // They also restore keys by runs (workload/restorer.h).
+  std::optional<RaceMix> races = {};  // Calls also race on single keys, and nothing fails (races.h).
 };
 
 struct SimulationResult {
@@ -60,6 +62,7 @@ struct SimulationResult {
   uint64_t unknown = 0;
   uint64_t updates = 0;  // They are not among the operations.
   uint64_t updates_acknowledged = 0;
+  uint64_t raced_calls = 0;  // They are not among the operations either.
   uint64_t lives = 0;
   uint64_t rings = 0;  // epochs that were seen
   uint64_t power_cuts = 0;
