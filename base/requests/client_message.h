@@ -37,7 +37,8 @@ struct ClientRequest {
   bool caller_waits = false;  // Only within a process: the caller's thread blocks until the reply comes.
   // Only within a process. A port sets it for a write, whose timeout then counts from this earlier time.
   std::optional<Time> arrived_at = {};
-  WaitName wait_name = {};  // Only within a process. It matters only for the kinds in wait_requests.h.
+  // Only within a process. It names the kinds in wait_requests.h, and the connection of an HTTP write.
+  WaitName wait_name = {};
 };
 
 struct ClientReplyKinds {

@@ -78,6 +78,12 @@ bool takes_over_locked_keys(const ClientRequest& request) {
   return atomic != nullptr && atomic->turn != nullptr && atomic->turn->stage == AtomicTurn::Stage::kHoldsKeys;
 }
 
+// The answer to an HTTP request goes to a callback, so only the request itself names its connection.
+uint64_t connection_of_write(const ClientRequest& request, const Requester& requester) {
+  if (!std::holds_alternative<ClientPut>(request.body)) return 0;
+  return requester.door == kNoListener ? request.wait_name.connection : requester.connection;
+}
+
 }  // namespace
 
 AdmissionGate::AdmissionGate(const Settings& settings, Parts parts)
@@ -176,7 +182,10 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
                            const Requester& requester) {
   const Time now = ticket.arrived_at;
   Tracked& tracked = track(ticket, caller, request);
-  if (is_abandoned(caller, request, requester, /*waited=*/{})) return drop(requester);
+  tracked.door = caller.door;
+  tracked.connection = connection_of_write(request, requester);
+  if (Status status = check_still_wanted(tracked, now); !status.ok())
+    return parts_.refuse(requester, std::move(status));
   if (Status status = admit_run(request, tracked); !status.ok()) {
     ++refused_;
     return parts_.refuse(requester, std::move(status));
@@ -282,21 +291,23 @@ void AdmissionGate::refuse(Tracked& tracked, Time now) {
   parts_.refuse(waiting->requester, overloaded(cat(why, ": slow down and try again")));
 }
 
-// The answer to an HTTP request goes to a callback, so only the request itself names its connection.
-bool AdmissionGate::is_abandoned(const Caller& caller, const ClientRequest& request,
-                                 const Requester& requester, Duration waited) const {
-  if (planted(Plant::kApplyAbandonedWrite)) return false;
-  if (!std::holds_alternative<ClientPut>(request.body)) return false;
-  const uint64_t connection =
-      requester.door == kNoListener ? request.wait_name.connection : requester.connection;
-  return connection != 0 && parts_.has_given_up(caller.door, connection, waited);
+Status AdmissionGate::check_still_wanted(const RequestTicket& ticket, Time now) {
+  const auto found = requests_.find(ticket.admission);
+  return found == requests_.end() ? Status() : check_still_wanted(found->second, now);
+}
+
+Status AdmissionGate::check_still_wanted(const Tracked& tracked, Time now) {
+  if (planted(Plant::kApplyAbandonedWrite)) return {};
+  if (tracked.connection == 0) return {};
+  if (!parts_.has_given_up(tracked.door, tracked.connection, now - tracked.arrived_at)) return {};
+  ++abandoned_;
+  return unavailable("the client closed its connection while this write waited; nothing was written");
 }
 
 bool AdmissionGate::drop_if_abandoned(Tracked& tracked, Time now) {
-  const Waiting& waiting = *tracked.waiting;
-  if (!is_abandoned(waiting.caller, waiting.request, waiting.requester, now - tracked.arrived_at))
-    return false;
-  drop(end_wait(tracked, now)->requester);
+  Status status = check_still_wanted(tracked, now);
+  if (status.ok()) return false;
+  parts_.refuse(end_wait(tracked, now)->requester, std::move(status));
   return true;
 }
 
@@ -314,12 +325,6 @@ void AdmissionGate::drop_abandoned(Time now) {
     if (found != requests_.end() && found->second.waiting != nullptr) drop_if_abandoned(found->second, now);
   }
   is_advancing_ = was_advancing;
-}
-
-void AdmissionGate::drop(const Requester& requester) {
-  ++abandoned_;
-  parts_.refuse(requester,
-                unavailable("the client closed its connection while this write waited; nothing was written"));
 }
 
 Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientReply& reply) {

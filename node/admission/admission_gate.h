@@ -64,6 +64,7 @@ class AdmissionGate final : public AdmissionPlaces {
   void take_places(size_t places) override { lent_ += places; }
   void return_places(size_t places) override;
   void count_success(size_t places, Time taken_at, Time now) override;
+  Status check_still_wanted(const RequestTicket& ticket, Time now) override;
 
   void on_synced_commit(Duration took);
   void set_backlog(uint32_t percent, uint64_t memtable_bytes, Time now) {
@@ -100,6 +101,9 @@ class AdmissionGate final : public AdmissionPlaces {
     RequestNote note;
     size_t bytes = 0;
     size_t run_keys = 0;
+    // These two name the connection of a write. For other requests, the connection is zero.
+    ListenerId door = kNoListener;
+    uint64_t connection = 0;
   };
   using Table = std::unordered_map<Number, Tracked>;
 
@@ -115,11 +119,9 @@ class AdmissionGate final : public AdmissionPlaces {
   void advance();
   void start(Tracked& tracked, Time now);
   void refuse(Tracked& tracked, Time now);
-  bool is_abandoned(const Caller& caller, const ClientRequest& request, const Requester& requester,
-                    Duration waited) const;
+  Status check_still_wanted(const Tracked& tracked, Time now);
   bool drop_if_abandoned(Tracked& tracked, Time now);
   void drop_abandoned(Time now);
-  void drop(const Requester& requester);
   void log(const Tracked& tracked, const ClientReply& reply, Time now);
   void measure_distances(const Coordinator& coordinator);
   void find_stuck(Time now);

@@ -489,7 +489,7 @@ void Coordinator::set_ring(const Ring& ring, Moment moment, MessageOutbox& outbo
   gets_.on_ring(moment, outbox);
   shared_gets_.advance(moment, outbox);
   scans_.on_ring(moment, outbox);
-  for (Forwards::Returned& returned : forwards_.on_ring(outbox)) {
+  for (Forwards::Returned& returned : forwards_.on_ring(moment.now, outbox)) {
     take_back(returned, moment, outbox);
   }
 }

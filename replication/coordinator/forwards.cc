@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
@@ -75,19 +76,41 @@ bool Forwards::must_hold_back(const Forward& forward, const Target& target) cons
 
 void Forwards::on(NodeId from, const ForwardProbe& probe, Time now, MessageOutbox& outbox) {
   if (!probe.is_answer) return outbox.send(from, ForwardProbe{.is_answer = true});
-  if (const auto target = targets_.find(from); target != targets_.end())
-    on_alive(target->second, now, outbox);
+  on_alive(from, now, outbox);
 }
 
-void Forwards::on_alive(Target& target, Time now, MessageOutbox& outbox) {
-  target.alive_at = now;
-  target.next_probe_at = now;
-  for (const RequestNumber number : std::exchange(target.held_back, {})) {
+void Forwards::on_alive(NodeId node, Time now, MessageOutbox& outbox) {
+  const auto target = targets_.find(node);
+  if (target == targets_.end()) return;
+  target->second.alive_at = now;
+  target->second.next_probe_at = now;
+  for (const RequestNumber number : std::exchange(target->second.held_back, {})) {
+    if (refuse_if_unwanted(number, now, outbox)) continue;
     Forward& held = forwards_.at(number);
-    if (now >= held.deadline) continue;  // Its alarm refuses it.
     held.is_held_back = false;
     send(number, held, outbox);
   }
+}
+
+// The client of a write that was held back may have given up, and written the key again.
+bool Forwards::refuse_if_unwanted(RequestNumber number, Time now, MessageOutbox& outbox) {
+  const Forward& held = forwards_.at(number);
+  CHECK(held.is_held_back);
+  if (now >= held.deadline) {
+    expire(number, now, outbox);
+    return true;
+  }
+  AdmissionPlaces* const admission = environment_.settings.admission;
+  // A client that has repeated the write on another connection still wants it.
+  Status wanted =
+      admission == nullptr ? Status() : admission->check_still_wanted(held.requesters.back().ticket, now);
+  if (wanted.ok()) return false;
+  finish(number,
+         {.status = std::move(wanted),
+          .epoch = environment_.view.ring().epoch(),
+          .boot = environment_.settings.boot},
+         outbox);
+  return true;
 }
 
 void Forwards::send(RequestNumber number, const Forward& forward, MessageOutbox& outbox) const {
@@ -129,12 +152,12 @@ Forwards::Forward Forwards::take(RequestNumber number) {
 
 std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, MessageOutbox& outbox) {
   const auto at = forwards_.find(reply.request);
-  if (at == forwards_.end()) return std::nullopt;  // already answered
+  if (at == forwards_.end() || at->second.is_held_back)
+    return std::nullopt;  // already answered, or never sent
   Forward& forward = at->second;
   if (forward.put() != nullptr) {
-    Target& target = targets_.at(forward.to);
-    target.heard_at = now;
-    on_alive(target, now, outbox);
+    targets_.at(forward.to).heard_at = now;
+    on_alive(forward.to, now, outbox);
   }
   if (forward.is_for_other) {
     finish(reply.request, reply.reply, outbox);
@@ -184,11 +207,12 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, M
 }
 
 // What its target may have taken stays with it. The rest begins anew.
-std::vector<Forwards::Returned> Forwards::on_ring(MessageOutbox& outbox) {
+std::vector<Forwards::Returned> Forwards::on_ring(Time now, MessageOutbox& outbox) {
   std::vector<Returned> returned;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     Forward& forward = forwards_.at(number);
     if (!forward.refused && !forward.is_held_back) continue;
+    if (forward.is_held_back && refuse_if_unwanted(number, now, outbox)) continue;
     if (forward.put() != nullptr) {
       returned.push_back(take_back(number));
     } else {
@@ -256,7 +280,7 @@ std::vector<Forwards::Returned> Forwards::on_view(Time now, MessageOutbox& outbo
     const Forward& forward = forwards_.at(number);
     const NodeId to = forward.to;
     if (forward.is_held_back) {
-      returned.push_back(take_back(number));
+      if (!refuse_if_unwanted(number, now, outbox)) returned.push_back(take_back(number));
       continue;
     }
     bool may_be_stamped =
@@ -285,8 +309,7 @@ void Forwards::on_link_restored(NodeId node, Time now, MessageOutbox& outbox) {
     send(number, forward, outbox);
   }
   // The probe may have been lost too.
-  if (const auto target = targets_.find(node); target != targets_.end())
-    on_alive(target->second, now, outbox);
+  on_alive(node, now, outbox);
 }
 
 void Forwards::expire(RequestNumber request, Time now, MessageOutbox& outbox) {

@@ -43,7 +43,7 @@ class Forwards {
   // disk, and did nothing.
   using Returned = ReturnedPut;
   std::optional<Returned> on(ForwardedReply reply, Time now, MessageOutbox& outbox);
-  std::vector<Returned> on_ring(MessageOutbox& outbox);
+  std::vector<Returned> on_ring(Time now, MessageOutbox& outbox);
 
   std::vector<Returned> on_view(Time now, MessageOutbox& outbox);
 
@@ -92,7 +92,8 @@ class Forwards {
 
   void add(RequestNumber number, Forward forward, MessageOutbox& outbox);
   bool must_hold_back(const Forward& forward, const Target& target) const;
-  void on_alive(Target& target, Time now, MessageOutbox& outbox);
+  void on_alive(NodeId node, Time now, MessageOutbox& outbox);
+  bool refuse_if_unwanted(RequestNumber number, Time now, MessageOutbox& outbox);
   Forward take(RequestNumber number);
   void send(RequestNumber number, const Forward& forward, MessageOutbox& outbox) const;
   Returned take_back(RequestNumber number);

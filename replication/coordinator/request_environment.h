@@ -10,6 +10,7 @@
 #include "replication/coordinator/operation_table.h"
 #include "replication/coordinator/replica_gaps.h"
 #include "replication/coordinator/request_statistics.h"
+#include "replication/protocol/admission_places.h"
 #include "replication/protocol/arrival.h"
 #include "replication/protocol/core.h"
 #include "replication/protocol/messages.h"
@@ -40,6 +41,7 @@ struct CoordinatorSettings {
   const RetiredBoots* retired = nullptr;  // the node's list, by which the marks in answers are read
   ProgramRunner* programs = nullptr;
   OwnReplica* replica = nullptr;
+  AdmissionPlaces* admission = nullptr;
 };
 
 struct RequestEnvironment {

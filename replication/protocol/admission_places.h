@@ -4,7 +4,9 @@
 
 #include <cstddef>
 
+#include "base/requests/requester.h"
 #include "base/time.h"
+#include "ringkv/status.h"
 
 namespace ringkv {
 
@@ -22,6 +24,10 @@ class AdmissionPlaces {
   virtual void return_places(size_t places) = 0;
   // The requests in so many places have succeeded, which lets the window grow.
   virtual void count_success(size_t places, Time taken_at, Time now) = 0;
+
+  // A core asks this before it goes on with a client's write that has waited there, and has not begun. If the
+  // answer is an error, the client has given up, and the core must refuse the write with that error.
+  virtual Status check_still_wanted(const RequestTicket& ticket, Time now) = 0;
 };
 
 }  // namespace ringkv

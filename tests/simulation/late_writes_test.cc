@@ -113,6 +113,21 @@ TEST_F(LateWrites, OfAClientThatHasHungUpAreDropped) {
   EXPECT_EQ(dropped(), 3);
 }
 
+TEST_F(LateWrites, OfAClientThatHasHungUpAreDroppedIfTheyWereHeldBack) {
+  RespCaller impatient(ring_, owners_[2]);
+  RespCaller first(ring_, owners_[2], "first");
+  first_.freeze(Seconds(30));
+  first.send({"SET k unanswered"});
+  ring_.pass(std::chrono::milliseconds(100));
+  impatient.send({"SET k abandoned"});
+  ring_.pass(std::chrono::milliseconds(500));
+  impatient.hang_up();
+
+  ring_.settle();
+
+  EXPECT_EQ(other_.call({"GET k"}), Lines{"first"});
+}
+
 TEST_F(LateWrites, OfAClientThatHasHungUpLeaveTheQueueForAdmission) {
   // One of these values is all that the pace allows in ten seconds.
   for (const uint32_t owner : owners_)

@@ -11,6 +11,7 @@
 
 #include "base/requests/update_codec.h"
 #include "base/ring/features.h"
+#include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
 
 namespace ringkv::simulation {
@@ -126,6 +127,10 @@ TEST_F(Updates, ThatOverlapAtAllNodesAreAppliedOneAfterTheOther) {
 
 TEST_F(Updates, SeeWhatTheirOwnerHasMissed) {
   use_bucket({.name = "quorum"});
+  Features without_relay = supported_features();
+  without_relay.erase(kFirstOwnerFeature);
+  ring_.node(third_).install(without_relay);
+  ring_.restart(third_);
   update(first_, {Change::increment(1)});
   ring_.cut(first_, second_);
   ring_.settle();
@@ -304,8 +309,11 @@ TEST_F(Updates, OfTheExpiryNeverUndoAConcurrentSet) {
 
   concurrently({Change::set("new")}, {Change::expire(std::chrono::hours(1))});
 
-  EXPECT_EQ(shown(), "new");
-  EXPECT_NE(got().expires_at_ms, 0U);
+  // Nothing tells whether the set has seen the old value, so that stays as a sibling.
+  const std::vector<std::string> values = got().values;
+  EXPECT_EQ(std::set(values.begin(), values.end()), (std::set<std::string>{"new", "old"}));
+  EXPECT_EQ(RespCaller(ring_, third_).call({"SELECT loose", "GET k", "PERSIST k"}),
+            (RespCaller::Lines{"+OK", "new", ":1"}));
 }
 
 TEST_F(Updates, ThatAreRepeatedAtTheSameBootGetTheirFirstResults) {

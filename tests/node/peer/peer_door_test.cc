@@ -287,7 +287,7 @@ TEST_F(PeerDoorTranscript, AMessageOnTheWrongChannelEndsTheConnection) {
 TEST_F(PeerDoorTranscript, AnUnknownTypeOrASecondGreetingEndsThatConnectionOnly) {
   const ConnectionId other = greeted(kB);
   std::string unknown;
-  FrameWriter(unknown, static_cast<FrameType>(99), 0, 0).finish();
+  FrameWriter(unknown, static_cast<FrameType>(255), 0, 0).finish();
   for (const std::string& bytes : {unknown, hello(), std::string("GET / HTTP/1.1\r\n")}) {
     const ConnectionId connection = greeted();
     say(connection, bytes);

@@ -61,7 +61,7 @@ TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsDown) {
   EXPECT_EQ(statistics(cluster, 4).hints_delivered, 1U);
 }
 
-TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsSilent) {
+TEST(SloppyQuorum, AStandInAcknowledgesForASilentOwnerAfterHalfOfTheTimeout) {
   ClusterFixture cluster(5);
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter& letter) { return is_put_to(letter, 2) || is_put_to(letter, 3); };
@@ -73,8 +73,14 @@ TEST(SloppyQuorum, AStandInAcknowledgesForAnOwnerThatIsSilent) {
   EXPECT_EQ(cluster.hints_everywhere(), 0U);
   cluster.pass(Duration(1));
   cluster.run();
+  EXPECT_EQ(cluster.hints_everywhere(), 2U);
+  cluster.pass(std::chrono::milliseconds(2500) - kHintDelay - Duration(1));
+  cluster.run();
+  EXPECT_EQ(cluster.answer(request), nullptr);
+  cluster.pass(Duration(1));
+  cluster.run();
   ASSERT_NE(cluster.answer(request), nullptr);
-  EXPECT_EQ(acks_of(*cluster.answer(request)), "n1 n4>n2");
+  EXPECT_EQ(acks_of(*cluster.answer(request)), "n1 n4>n2 n5>n3");
 }
 
 TEST(SloppyQuorum, ADeleteIsKeptLikeAnyOtherWrite) {

@@ -87,7 +87,7 @@ TEST(FarOwners, ThatFallSilentAreReplacedByAFallbackNodeInTime) {
       ring.ask_at(owners.front(), ClientPut{.key = "k", .change = PutValue{"v"}, .w = 3});
 
   EXPECT_EQ(std::get<PutReceipt>(put.reply.body).acks.back().kind, Acknowledgement::Kind::kHint);
-  EXPECT_LE(put.took, milliseconds(300) + 3 * kFarthest);
+  EXPECT_LE(put.took, milliseconds(2600));  // The hint is ready when half of the timeout has passed.
   ring.settle();
   EXPECT_EQ(ring.sum_of("hints.stored"), 1);
 }

@@ -227,7 +227,8 @@ TEST(Watching, EndsWhenItsBucketIsDropped) {
 
   ring.ask_at(1, ClientDropBucket{"fast"});
 
-  EXPECT_EQ(answer_to(ring, wait).status.reason(), StatusReason::kNoSuchBucket);
+  const Status status = answer_to(ring, wait).status;
+  EXPECT_EQ(status.reason(), StatusReason::kNoSuchBucket) << status.to_string();
 }
 
 TEST(Watching, IsRefusedUntilEveryMemberHasTheFeature) {
