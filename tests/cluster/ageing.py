@@ -46,11 +46,12 @@ def keys_beside(key):
 class Ageing:
     """The cluster must have HTTP ports, and no more nodes than copies."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, restarts=0, increments=0):
+        """The two numbers are those of an earlier Ageing of the same data directories."""
         self.cluster = cluster
         self.nodes = cluster.live()
-        self.restarts = 0
-        self.increments = 0  # of each counter
+        self.restarts = restarts
+        self.increments = increments  # of each counter
         self.new_keys = keys_beside(DELETED)
         # A key's first owner stamps all its updates, so it takes one counter for each node.
         placement = Placement(self.nodes[0])

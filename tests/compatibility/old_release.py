@@ -15,13 +15,15 @@ import tempfile
 from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
 
 V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "new"
+V0_7 = "0.7.0"
 # The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
 COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06",
            V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03", V0_4: "7ffef5723491fd210fafd9d3835ab2041e0effcd",
-           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011", V0_6: "ffb32d7e33f608a9ca22ce1f0c7fb16793cbf788"}
+           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011", V0_6: "ffb32d7e33f608a9ca22ce1f0c7fb16793cbf788",
+           V0_7: "eff31118022faf9cd33a971dbba097b7f05890f3"}
 PROGRAMS = ("kvnode", "kvctl")
 MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",), V0_4: ("ringkv_shared",),
-                V0_5: ("ringkv_shared",), V0_6: ("ringkv_shared",)}
+                V0_5: ("ringkv_shared",), V0_6: ("ringkv_shared",), V0_7: ("ringkv_shared",)}
 
 
 def build(release, folder):
