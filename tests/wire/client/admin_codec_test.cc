@@ -1,35 +1,41 @@
-// frames_0.6.0.txt holds the samples of wire_samples.h as the codec of release 0.6.0 has encoded them, in
-// hex.
+// Each frames_VERSION.txt holds the samples of wire_samples.h as the codec of that release has encoded them.
 #include "wire/client/admin_codec.h"
 
 #include <gtest/gtest.h>
 
-#include <fstream>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "tests/source_tree.h"
+#include "tests/wire/released_frames.h"
 #include "tests/wire/support/wire_samples.h"
 #include "wire/client/wire_codec.h"
 
 namespace ringkv {
 namespace {
 
-std::vector<std::string> released_frames(const std::string& wanted_kind) {
-  std::ifstream file(std::string(source_tree()) + "/tests/wire/client/frames_0.6.0.txt");
-  std::vector<std::string> frames;
-  for (std::string kind, digits; file >> kind >> digits;) {
-    if (kind != wanted_kind) continue;
-    std::string& frame = frames.emplace_back();
-    for (size_t at = 0; at < digits.size(); at += 2)
-      frame += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
-  }
+std::vector<std::string> frames_of_both_releases(const std::string& kind) {
+  std::vector<std::string> frames = released_frames("client/frames_0.6.0.txt", kind);
+  for (std::string& frame : released_frames("client/frames_0.7.0.txt", kind))
+    frames.push_back(std::move(frame));
   return frames;
 }
 
-Frame frame_at_start(const std::string& bytes) {
-  return read_frame(bytes, kFrameBytesMax)->value_or(Frame());
+TEST(ReleasedFrames, TheHandshakeIsReadAsBefore) {
+  WireCodec codec;
+  const std::string hello_bytes = released_frames("client/frames_0.7.0.txt", "hello").at(0);
+  const std::string welcome_bytes = released_frames("client/frames_0.7.0.txt", "welcome").at(0);
+
+  const Result<Hello> hello = codec.decode_hello(frame_at_start(hello_bytes));
+  const Result<Welcome> welcome = codec.decode_welcome(frame_at_start(welcome_bytes));
+
+  ASSERT_TRUE(hello.ok() && welcome.ok());
+  EXPECT_EQ(hello->protocol, kProtocolVersion);
+  EXPECT_EQ(hello->client, 0xC1U);
+  EXPECT_EQ(hello->token, "token");
+  EXPECT_EQ(hello->release, "");
+  EXPECT_EQ(welcome->name, "n1");
+  EXPECT_TRUE(welcome->takes_runs);
 }
 
 TEST(ReleasedFrames, RequestsAreWrittenAndReadAsBefore) {
@@ -40,8 +46,8 @@ TEST(ReleasedFrames, RequestsAreWrittenAndReadAsBefore) {
     ASSERT_TRUE(codec.encode(request, 7, 9, bytes).ok());
     written.insert(bytes);
   }
-  const std::vector<std::string> released = released_frames("request");
-  ASSERT_EQ(released.size(), 75U);
+  const std::vector<std::string> released = frames_of_both_releases("request");
+  ASSERT_EQ(released.size(), 75U + 76U);
 
   for (size_t i = 0; i < released.size(); ++i) {
     EXPECT_TRUE(written.contains(released[i])) << i;
@@ -61,8 +67,8 @@ TEST(ReleasedFrames, RepliesAreWrittenAndReadAsBefore) {
     codec.encode(reply, 7, bytes);
     written.insert(bytes);
   }
-  const std::vector<std::string> released = released_frames("reply");
-  ASSERT_EQ(released.size(), 45U);
+  const std::vector<std::string> released = frames_of_both_releases("reply");
+  ASSERT_EQ(released.size(), 45U + 46U);
 
   for (size_t i = 0; i < released.size(); ++i) {
     EXPECT_TRUE(written.contains(released[i])) << i;
