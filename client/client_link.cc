@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/statistics/round_trip.h"
+#include "ringkv/version.h"
 
 namespace ringkv {
 
@@ -15,7 +16,7 @@ void ClientLink::dial(const Address& address, Time give_up_at, const VerifiedIde
 
 void ClientLink::greet(WireCodec& codec, const std::string& token, Time now) {
   greeted_at_ = now;
-  codec.encode(Hello{kProtocolVersion, place_, token}, output());
+  codec.encode(Hello{kProtocolVersion, place_, token, version()}, output());
 }
 
 void ClientLink::serve(Boot boot, bool takes_conditions, bool takes_atomic, bool takes_runs) {

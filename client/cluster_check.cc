@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "ringkv/version.h"
 
 namespace ringkv {
 
@@ -22,8 +23,9 @@ void ClusterCheck::on_tick(Time now) {
 
 void ClusterCheck::on_connected(ConnectionId connection, const VerifiedIdentity& identity) {
   if (!unanswered_.contains(connection)) return next_.on_connected(connection, identity);
-  codec_.encode(Hello{kProtocolVersion, random_.next() | 1, identity.encrypted ? token_ : std::string()},
-                transport_.output(connection));
+  codec_.encode(
+      Hello{kProtocolVersion, random_.next() | 1, identity.encrypted ? token_ : std::string(), version()},
+      transport_.output(connection));
 }
 
 size_t ClusterCheck::on_bytes(ConnectionId connection, std::string_view available) {

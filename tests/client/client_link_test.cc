@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "client/client_node.h"
+#include "ringkv/version.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {
@@ -25,6 +26,16 @@ class ClientLinkTest : public testing::Test {
   ClientLink& link = node.links().front();
   Time now{std::chrono::hours(1)};
 };
+
+TEST_F(ClientLinkTest, TheGreetingNamesTheRelease) {
+  WireCodec codec;
+
+  link.greet(codec, "", now);
+
+  const auto frame = read_frame(transport.output(transport.last), kUnauthenticatedFrameBytesMax);
+  ASSERT_TRUE(frame.ok() && frame->has_value());
+  EXPECT_EQ(codec.decode_hello(**frame)->release, version());
+}
 
 TEST_F(ClientLinkTest, QuietMeansNothingWhileNoAnswerIsDue) {
   EXPECT_EQ(listen_after(std::chrono::hours(1)), ClientLink::Quiet::kNo);

@@ -305,6 +305,7 @@ void WireCodec::encode(const Hello& hello, std::string& out) {
   messages_->hello.set_protocol(hello.protocol);
   messages_->hello.set_client(hello.client);
   messages_->hello.set_token(hello.token);
+  messages_->hello.set_release(hello.release);
   write_frame(messages_->hello, FrameType::kHello, 0, out);
 }
 
@@ -373,7 +374,7 @@ Result<Hello> WireCodec::decode_hello(const Frame& frame) {
   const auto parsed = parse(frame, FrameType::kHello, "greeting", parser, messages_->hello);
   if (!parsed.ok()) return parsed.status();
   const wire::Hello& message = **parsed;
-  return Hello{message.protocol(), message.client(), message.token()};
+  return Hello{message.protocol(), message.client(), message.token(), message.release()};
 }
 
 Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {

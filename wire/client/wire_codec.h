@@ -21,8 +21,9 @@ inline constexpr size_t kReplyBytesMax = size_t{80} << 20;
 // First message of a client.
 struct Hello {
   uint32_t protocol = kProtocolVersion;
-  uint64_t client = 0;     // random bits: the client of its operation ids
-  std::string token = {};  // an API token; empty: none
+  uint64_t client = 0;       // random bits: the client of its operation ids
+  std::string token = {};    // an API token; empty: none
+  std::string release = {};  // such as "0.8.0"; empty from clients before that release
 };
 
 // The answer of a node that serves it.
@@ -35,7 +36,7 @@ struct Welcome {
   bool takes_conditions = true;  // Releases before 0.3.0 must not be sent a write with `if_revision`.
   SiteNumber site = kFirstSite;  // The node is in this site. It is kNoSite while its site has no copies.
   bool takes_atomic = true;      // Releases before 0.4.0 must not be sent an atomic write.
-  bool takes_runs = true;        // Releases before 0.7.0 must not be sent a run.
+  bool takes_runs = true;        // A client refuses a node without it, which is older than 0.7.0.
 };
 
 // Keeps one message object of each type for reuse, so one a loop.

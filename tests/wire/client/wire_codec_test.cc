@@ -332,15 +332,16 @@ TEST(WireCodec, AWelcomeSaysWhetherTheNodeTakesRuns) {
   }
 }
 
-TEST(WireCodec, AHelloBringsItsTokenAndFitsAnUnauthenticatedFrame) {
+TEST(WireCodec, AHelloBringsItsTokenAndReleaseAndFitsAnUnauthenticatedFrame) {
   WireCodec codec;
   const std::string token = api_token_text({~0ULL, std::string(kTokenSecretBytes, 's')});
   std::string with, without;
-  codec.encode(Hello{1, 0xC1, token}, with);
+  codec.encode(Hello{1, 0xC1, token, "10.20.30"}, with);
   codec.encode(Hello{1, 0xC1}, without);
 
   EXPECT_LE(with.size(), kUnauthenticatedFrameBytesMax);
   EXPECT_EQ(codec.decode_hello(only_frame(with))->token, token);
+  EXPECT_EQ(codec.decode_hello(only_frame(with))->release, "10.20.30");
   EXPECT_EQ(codec.decode_hello(only_frame(without))->token, "");
 }
 
