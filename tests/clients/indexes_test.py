@@ -4,8 +4,7 @@ import unittest
 from typing import Any
 
 from harness import CLIENTS, HTTP_CLIENTS, CallError, Driver, TestCase, bytes_in, with_each
-from old_release import V0_4, VersionedCluster
-from processes import LONG, wait_until
+from processes import wait_until
 
 BY_N = {"name": "by-n", "fields": ["kind", "n:number"]}
 BY_FLAG = {"name": "by-flag", "fields": ["flag"]}
@@ -128,23 +127,6 @@ class Indexes(TestCase):
             self.assertIn(cause, caught.exception.fields["message"])
         with self.assert_error("TOO_LARGE"):
             db("scan", bucket=bucket, index="by-n", equal=["x" * 1025])
-
-
-@unittest.skipUnless(LONG, "for --long")
-class OldNode(TestCase):
-    @staticmethod
-    def new_cluster() -> VersionedCluster:
-        return VersionedCluster([V0_4] * 3, http=True)
-
-    @with_each(CLIENTS)
-    def test_it_refuses_indexes_and_does_not_ignore_them(self, db: Driver) -> None:
-        db("put", key=b"k", value=b"{}")
-        for call, arguments in (("scan", {"index": "by-n"}),
-                                ("update_bucket", {"name": db.client, "bucket": None, "indexes": [BY_N]}),
-                                ("create_bucket", {"name": "new", "indexes": [BY_N], "exist_ok": True})):
-            with self.assert_error("FORBIDDEN" if db.client == "aio" else "INVALID_ARGUMENT") as caught:
-                db(call, **arguments)
-            self.assertRegex(caught.exception.fields["message"], "index|equal")
 
 
 if __name__ == "__main__":

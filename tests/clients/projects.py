@@ -11,7 +11,7 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-sys.path += [str(HERE.parent / folder) for folder in ("cluster", "manual", "compatibility")]
+sys.path += [str(HERE.parent / folder) for folder in ("cluster", "manual")]
 from processes import BIN, WAIT_S, clean_environment  # noqa: E402
 
 SUFFIXES = {"typescript": ".mjs", "go": ".go", "aio": ".py"}

@@ -6,7 +6,6 @@ import threading
 import unittest
 
 from harness import CLIENTS, HTTP_CLIENTS, Driver, TestCase, with_each
-from old_release import NEW, V0_3, VersionedCluster
 from processes import LONG, WAIT_S, wait_until
 from projects import ROOT
 from proxy import MARK, Proxy, lose_reply, lose_request, refuse, replace_reply
@@ -202,28 +201,6 @@ class Repetitions(ProxyTestCase):
                 proxy.plan(then=refuse(status))
                 self.assertIsNotNone(db.start("put", key=new_key(), value=MARK, timeout_ms=BRIEF_MS).exception(WAIT_S))
                 self.assertLessEqual(len(proxy.writes), tries_max, status)
-
-
-@unittest.skipUnless(LONG, "it needs the programs of release 0.3.0")
-class OldNode(ProxyTestCase):
-    @staticmethod
-    def new_cluster():
-        return VersionedCluster([V0_3, NEW, NEW], http=True)
-
-    @with_each(CLIENTS)
-    def test_writes_succeed_and_none_is_applied_twice(self, direct):
-        for nodes in [self.nodes[:1], self.nodes] if direct.client in HTTP_CLIENTS else [self.nodes[:1]]:
-            with self.proxied(direct.client, nodes) as (proxy, db):
-                for call, key, arguments in writes(db.client):
-                    if call not in ("atomic", "transact"):  # They need all members to be new.
-                        db(call, **arguments)
-                        self.assertEqual(direct.values(key, bucket=arguments["bucket"]), [MARK])
-                for _ in range(4):
-                    proxy.plan(then=lambda send: reply if (reply := send()).startswith(b"HTTP/1.1 4") else None)
-                    key = new_key()
-                    call = db.start("update", key=key, operations=[{"op": "append", "value": MARK}],
-                                    timeout_ms=BRIEF_MS)
-                    self.assert_at_most_once(call.exception(WAIT_S), direct.values(key))
 
 
 if __name__ == "__main__":

@@ -4,13 +4,10 @@ list(TRANSFORM helpers PREPEND ${PROJECT_SOURCE_DIR}/tests/)
 list(JOIN helpers : python_path)
 set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${python_path})
 
-# With --long, the first of these that needs an old release builds it.
-set(with_old_programs upgrade aged_upgrade secure_upgrade tls_upgrade ordered_upgrade consistent_upgrade registers_upgrade
-  interrupted_upgrade sites_upgrade limits_upgrade atomic_upgrade kvctl typed_values scripts slow_requests files
-  redis_atomic group_watch moment_upgrade indexes_upgrade fingerprints_upgrade runs_upgrade visit)
+# With --long, the first of these builds the previous release.
+set(with_old_programs upgrade secure_upgrade interrupted_upgrade kvctl)
 set(with_fixtures format_1 release_0_2 release_0_3 release_0_4 release_0_5 release_0_6 release_0_7 closed_boots
-  retired_boots ordered_buckets
-  consistent_buckets two_sites bucket_limits intents indexes bucket_map due_queues)
+  retired_boots ordered_buckets consistent_buckets two_sites bucket_limits intents indexes bucket_map due_queues)
 # Python cannot load a sanitized library.
 if(NOT RINGKV_SANITIZE)
   list(APPEND with_fixtures shared_store)

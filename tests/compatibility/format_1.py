@@ -1,4 +1,4 @@
-"""Describes the cluster in format_1.tar.xz. make_format_1.py writes it, and format_1_test.py opens it.
+"""Describes the cluster in format_1.tar.xz, which release 0.1.0 wrote. format_1_test.py opens it.
 
 The cluster has four nodes and three replicas. n2 and n3 are alone in their racks, so both own every key. n3 was stopped
 early, and the other nodes hold hints for it. n2 was killed, so its latest records are only in RocksDB's log.

@@ -1,8 +1,8 @@
-"""Half of a loaded cluster of an old release is upgraded and goes back. Then all of it is upgraded.
+"""Half of a loaded cluster of the previous release is upgraded and goes back. Then all of it is upgraded.
 
 The clients are those of that release, and one program keeps its client, its watch and its lock all the time.
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/backup:tests/redis:tests/clients \\
-    python3 tests/compatibility/interrupted_upgrade_test.py [From03 | From04 | From05 | From06]
+    python3 tests/compatibility/interrupted_upgrade_test.py
 """
 import json
 import subprocess
@@ -13,9 +13,9 @@ import unittest
 from backups import ctl, fill
 from clients import Counting, check_all_there
 from listings import listed
-from loads import STOPPING_IN_0_3, check_failures, kvctl_for_each_first_node, wait_for_more_writes
+from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
 from old_clients import Withdrawals, old_drivers
-from old_release import NEW, V0_3, V0_4, V0_5, V0_6, VersionedCluster, old_python_environment
+from old_release import NEW, V0_7, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, statistic, wait_converged, wait_hints_drained, wait_joined, wait_until
 from registers import BUCKET, Registers
 
@@ -38,7 +38,7 @@ with ringkv.connect(sys.argv[2:]) as store, store.lock("locks/shop", bucket=buck
 
 @unittest.skipUnless(LONG, "for --long")
 class InterruptedUpgrade(unittest.TestCase):
-    release: str
+    release = V0_7
 
     def setUp(self):
         self.cluster = self.enterContext(VersionedCluster([self.release] * 4, flags=("--partitions", "16"), http=True))
@@ -75,7 +75,7 @@ class InterruptedUpgrade(unittest.TestCase):
             after_each_step(node)
         self.stops = len(steps)
 
-    def check_nothing_is_lost(self, allowed=None):
+    def check_nothing_is_lost(self):
         n1 = self.nodes[0]
         self.write()
         self.program.stdin.close()
@@ -84,47 +84,13 @@ class InterruptedUpgrade(unittest.TestCase):
         self.registers.finish(self.nodes)
         for writes in self.loads:
             writes.end()
-        check_failures(self.loads, self.stops, allowed)
+        check_failures(self.loads, self.stops)
         wait_converged(n1)
         check_all_there(n1, BEFORE, self.puts)
         self.assertEqual(n1.json("scrub")["problems"], [])
 
-
-class From03(InterruptedUpgrade):
-    release = V0_3
-
-    def test_nothing_is_lost_and_old_clients_go_on_after_the_first_atomic_write(self):
-        self.upgrade()
-        request = json.dumps({"ops": [{"op": "get", "key": "shop/count"},
-                                      {"op": "put", "key": "orders/1", "value": "sent"}]}).encode()
-        wait_until(lambda: self.nodes[0].kvctl("--bucket", BUCKET, "atomic", "-", stdin=request).returncode == DONE,
-                   "an atomic write")
-        self.check_nothing_is_lost(allowed=STOPPING_IN_0_3)
-        self.cluster.check_downgrade_is_refused(self.nodes[1], self.release)
-
-
-class From04(InterruptedUpgrade):
-    """The release's TypeScript, Go and asyncio clients also write atomically all the time."""
-
-    release = V0_4
-
-    def test_nothing_is_lost_and_old_clients_go_on_after_the_first_index(self):
-        withdrawals = self.enterContext(Withdrawals(self.enterContext(old_drivers(V0_4, self.nodes))))
-        self.loads.append(withdrawals)
-        self.upgrade()
-        wait_until(lambda: self.nodes[0].kvctl("index", "create", BUCKET, "by-n", "--field", "n").returncode == DONE,
-                   "an index")
-        self.check_nothing_is_lost()
-        self.cluster.check_downgrade_is_refused(self.nodes[1], self.release)
-        withdrawals.check_kept()
-
-
-class From05(InterruptedUpgrade):
-    """The clients are as in From04. The cluster has an index all the time, and can still go back at the end."""
-
-    release = V0_5
-
     def test_nothing_is_lost_and_the_index_lists_every_key(self):
+        """The release's TypeScript, Go and asyncio clients write atomically all the time."""
         n1 = self.nodes[0]
         issues = {f"issue:{number}": json.dumps({"n": number}) for number in range(100)}
         ctl(n1, "bucket", "create", "issues")
@@ -139,10 +105,6 @@ class From05(InterruptedUpgrade):
         withdrawals.check_kept()
         for node in self.nodes:
             self.assertEqual(listed(node, "issues", "--index", "by-n"), list(issues))
-
-
-class From06(From05):
-    release = V0_6
 
     def test_keys_expire_and_a_restore_works_after_each_step(self):
         n1 = self.nodes[0]

@@ -1,4 +1,4 @@
-"""Scripts that were written for an old release keep working when kvctl, the nodes or both are upgraded.
+"""Scripts that were written for the previous release keep working when kvctl, the nodes or both are upgraded.
 
 One session of commands runs with the old kvctl against old nodes. Every other combination must give the same exit
 codes and the same data, and its reports must have every JSON field and statistic that the old ones had.
@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, VersionedCluster, program
+from old_release import NEW, V0_7, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        wait_until)
 
@@ -54,7 +54,7 @@ class Session:
     def output(self, command, code=DONE, stdin=b""):
         output = self.run(command, code, stdin)
         if command == "dump":
-            output = re.sub(rb',"expires_at_ms":\d+', b"", output)  # a field that 0.1.0 lacks
+            output = re.sub(rb',"expires_at_ms":\d+', b"", output)  # It differs from run to run.
         self.outputs.append((command, output))
 
     def report(self, command, code=DONE):
@@ -112,7 +112,7 @@ class Session:
         for command in ("fault delay n1 n2 1", "fault clock n2 +0", "fault heal"):
             self.run(command)
 
-    def use_verbs_of_0_2(self):
+    def use_typed_values_and_backups(self):
         backups = self.cluster["n1"].directory / "backups"
         self.output("incr counter 5 --w 3")
         self.report("incr counter -2 --w 3")
@@ -136,7 +136,7 @@ class Session:
         self.output("get hash")
         self.output("--bucket sessions get k")
 
-    def use_verbs_of_0_3(self):
+    def use_consistent_bucket(self):
         self.run("bucket create ledger --conflict consistent --separator /")
         wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
         self.report("--bucket ledger put ada/1 first --if-absent")
@@ -148,7 +148,7 @@ class Session:
             self.output(f"--bucket ledger {command}")
         self.report("site list")
 
-    def use_verbs_of_0_5(self):
+    def use_indexes(self):
         self.run("bucket create issues")
         wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
         for key, value in (("a", '{"n":2}'), ("b", '{"n":1}'), ("skipped", "text")):
@@ -160,7 +160,7 @@ class Session:
         self.run("index drop issues by-n")
         self.output("--bucket issues scan --index by-n", WRONG_USE)
 
-    def use_verbs_of_0_6(self):
+    def use_tasks(self):
         self.run("wait converged")
         for command in ("repair --strict", "scrub --strict"):
             self.report(command)
@@ -207,37 +207,32 @@ class Session:
         self.output("scan")
 
 
-def session_of(release, kvctl, nodes):
-    """Runs the commands that `release` has."""
+def session_of(kvctl, nodes):
     with VersionedCluster([nodes] * 3, flags=ROUNDS_OFF) as cluster:
         session = Session(program("kvctl", kvctl), cluster)
         session.use_data()
         session.use_buckets()
         session.make_mistakes()
         session.inspect()
-        if release != V0_1:
-            session.use_verbs_of_0_2()
-        if release not in (V0_1, V0_2):
-            session.use_verbs_of_0_3()
-        if release not in (V0_1, V0_2, V0_3, V0_4):
-            session.use_verbs_of_0_5()
-        if release not in (V0_1, V0_2, V0_3, V0_4, V0_5):
-            session.use_verbs_of_0_6()
+        session.use_typed_values_and_backups()
+        session.use_consistent_bucket()
+        session.use_indexes()
+        session.use_tasks()
         session.lose_nodes()
         session.change_the_ring()
     return session
 
 
 @unittest.skipUnless(LONG, "for --long")
-class KvctlOf010(unittest.TestCase):
-    old = V0_1
+class PreviousRelease(unittest.TestCase):
+    old = V0_7
 
     @classmethod
     def setUpClass(cls):
-        cls.release = session_of(cls.old, kvctl=cls.old, nodes=cls.old)
+        cls.release = session_of(kvctl=cls.old, nodes=cls.old)
 
     def assert_like_the_release(self, kvctl, nodes):
-        session = session_of(self.old, kvctl, nodes)
+        session = session_of(kvctl, nodes)
         self.assertEqual(session.outputs, self.release.outputs)
         for (command, expected), (_, actual) in zip(self.release.reports, session.reports, strict=True):
             with self.subTest(command=command):
@@ -251,37 +246,6 @@ class KvctlOf010(unittest.TestCase):
 
     def test_the_new_kvctl_with_new_nodes_reports_all_that_the_release_did(self):
         self.assert_like_the_release(kvctl=NEW, nodes=NEW)
-
-
-class KvctlOf020(KvctlOf010):
-    old = V0_2
-
-    def test_the_verbs_for_sites_say_that_an_old_node_has_none(self):
-        with VersionedCluster([self.old]) as cluster:
-            for command, code in (("site list", WRONG_USE), ("--site eu get k", WRONG_USE),
-                                  ("site rename default eu", FORBIDDEN), ("plan host n1 big", FORBIDDEN),
-                                  ("plan replicas 2 --site eu", FORBIDDEN),
-                                  ("bucket create carts --scope local", FORBIDDEN)):
-                with self.subTest(command):
-                    answer = cluster["n1"].kvctl(*command.split())
-                    self.assertEqual(answer.returncode, code, answer.stderr)
-                    self.assertIn(b"0.3.0", answer.stderr)
-
-
-class KvctlOf030(KvctlOf010):
-    old = V0_3
-
-
-class KvctlOf040(KvctlOf010):
-    old = V0_4
-
-
-class KvctlOf050(KvctlOf010):
-    old = V0_5
-
-
-class KvctlOf060(KvctlOf010):
-    old = V0_6
 
 
 class Comparison(unittest.TestCase):

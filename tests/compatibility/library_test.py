@@ -1,4 +1,4 @@
-"""Today's libringkv.so.0 takes the place of that of release 0.6.0, under programs that are not rebuilt.
+"""Today's libringkv.so.0 takes the place of that of release 0.7.0, under programs that are not rebuilt.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/library_test.py
 """
@@ -9,8 +9,8 @@ import sys
 import tempfile
 import unittest
 
-from old_release import NEW, V0_6, library_of, old_python_environment
-from processes import DONE, LONG, WAIT_S
+from old_release import NEW, V0_7, library_of, old_python_environment
+from processes import DONE, LONG, WAIT_S, kvctl
 
 # It declares the function itself, because today's headers are not those of the release.
 CXX_PROGRAM = """
@@ -36,7 +36,7 @@ def c_functions_of(version: str) -> set[str]:
 
 
 @unittest.skipUnless(LONG, "for --long")
-class LibraryOf060(unittest.TestCase):
+class PreviousLibrary(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="ringkv-test-")))
 
@@ -44,27 +44,28 @@ class LibraryOf060(unittest.TestCase):
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=WAIT_S)
 
     def test_every_c_function_is_still_there(self) -> None:
-        released = c_functions_of(V0_6)
+        released = c_functions_of(V0_7)
         self.assertIn("ringkv_open@@RINGKV_C", released)
         self.assertEqual(released - c_functions_of(NEW), set())
 
     def test_the_old_python_module_makes_and_restores_a_backup(self) -> None:
-        with old_python_environment(V0_6) as environment:
+        with old_python_environment(V0_7) as environment:
             answer = self.run_program(sys.executable, "-c", PYTHON_PROGRAM,
                                       environment={**environment, "RINGKV_LIBRARY": str(library_of(NEW))})
         self.assertEqual((answer.returncode, answer.stdout), (DONE, "1 [b'value']\n"), answer.stderr)
 
-    def test_the_loader_refuses_an_old_cpp_program(self) -> None:
+    def test_an_old_cpp_program_runs_on_it(self) -> None:
+        """A release that raises the symbol version in cmake/exported_symbols.map must expect the loader's refusal."""
         (self.folder / "program.cc").write_text(CXX_PROGRAM)
-        subprocess.run(["g++", "-o", "program", "program.cc", library_of(V0_6)], cwd=self.folder, check=True)
+        subprocess.run(["g++", "-o", "program", "program.cc", library_of(V0_7)], cwd=self.folder, check=True)
 
         old, new = (self.run_program("./program",
                                      environment={**os.environ, "LD_LIBRARY_PATH": str(library_of(version).parent)})
-                    for version in (V0_6, NEW))
+                    for version in (V0_7, NEW))
 
-        self.assertEqual((old.returncode, old.stdout), (DONE, "0.6.0\n"), old.stderr)
-        self.assertNotEqual(new.returncode, DONE)
-        self.assertIn("version `RINGKV_CXX_0.6' not found", new.stderr)
+        self.assertEqual((old.returncode, old.stdout), (DONE, "0.7.0\n"), old.stderr)
+        today = kvctl("--version").stdout.decode().split()[1]
+        self.assertEqual((new.returncode, new.stdout), (DONE, f"{today}\n"), new.stderr)
 
 
 if __name__ == "__main__":

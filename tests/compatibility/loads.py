@@ -11,9 +11,6 @@ from connections import Connection, Error
 from old_release import program
 from processes import DONE, NOT_FOUND, UNKNOWN, run, wait_until
 
-# A put can fail with this text if it reaches a node of 0.3.0 that is stopping.
-STOPPING_IN_0_3 = "is stopping: ask another node"
-
 
 class Kvctl:
     """A client for `Counting` that runs kvctl of this version, and with it that version's client library."""
@@ -125,13 +122,9 @@ def wait_for_more_writes(loads):
         wait_until(lambda: writes.check() or writes.acknowledged >= target, f"more {writes.prefix} writes")
 
 
-def check_failures(loads, stops, allowed=None):
-    """No request may be refused, except with the text `allowed`.
-
-    A write that was on its way to a node that stopped may have an unknown outcome.
-    """
+def check_failures(loads, stops):
+    """No request may be refused. A write that was on its way to a node that stopped may have an unknown outcome."""
     for writes in loads:
         writes.check()
-        refused = [failure for failure in writes.refused if allowed is None or allowed not in failure[-1]]
-        assert refused == [], refused[:5]
+        assert not writes.refused, writes.refused[:5]
         assert len(writes.unknown) <= stops * len(writes.clients), writes.unknown[:5]

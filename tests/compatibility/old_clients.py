@@ -1,4 +1,4 @@
-"""The TypeScript, Go and asyncio clients of a release since 0.4.0, and a load of atomic writes for them.
+"""The TypeScript, Go and asyncio clients of a release, and a load of atomic writes for them.
 
 Each client and its driver (tests/clients/README.md) are built from the git history.
 """

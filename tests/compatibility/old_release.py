@@ -1,4 +1,4 @@
-"""Provides kvnode and kvctl of the releases that today's programs must stay compatible with.
+"""Provides kvnode and kvctl of the previous release, which today's programs must stay compatible with.
 
 The first use of a release builds it from the git history into build/. RINGKV_OLD_BIN may name folders that already have
 the programs of a release, separated by colons.
@@ -9,40 +9,30 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 
-from processes import BIN, DONE, ROOT, WAIT_S, Cluster, run
+from processes import BIN, DONE, ROOT, Cluster, run
 
-V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, NEW = "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "new"
-V0_7 = "0.7.0"
-# The programs of 0.2.0 call themselves 0.1.0, so only the commit tells the releases apart.
-COMMITS = {V0_1: "aace8e9b6c47732fbfab7b72ffbd678e2f6a8ded", V0_2: "9c02bb1642ce23b196254905e725ca39be6c9e06",
-           V0_3: "fdf5e040fe9661e0ee49595f81d7c62468ca4d03", V0_4: "7ffef5723491fd210fafd9d3835ab2041e0effcd",
-           V0_5: "3776cf0bf3e71e7d27e03a8d6dccc1db36d9a011", V0_6: "ffb32d7e33f608a9ca22ce1f0c7fb16793cbf788",
-           V0_7: "eff31118022faf9cd33a971dbba097b7f05890f3"}
+V0_7, NEW = "0.7.0", "new"
+COMMITS = {V0_7: "eff31118022faf9cd33a971dbba097b7f05890f3"}
 PROGRAMS = ("kvnode", "kvctl")
-MORE_TARGETS = {V0_1: (), V0_2: ("kvbench", "ringkv_shared"), V0_3: ("ringkv_shared",), V0_4: ("ringkv_shared",),
-                V0_5: ("ringkv_shared",), V0_6: ("ringkv_shared",), V0_7: ("ringkv_shared",)}
 
 
 def build(release, folder):
-    """Leaves the programs in folder/bin, which appears only when it is complete. Any library goes to folder/lib."""
+    """Leaves the programs in folder/bin, which appears only when it is complete. The library goes to folder/lib."""
     if subprocess.run(["git", "-C", ROOT, "cat-file", "-e", COMMITS[release]], capture_output=True).returncode != 0:
         raise RuntimeError(f"The git history of {ROOT} does not contain the release {release}. In a shallow "
                            "clone, run `git fetch --unshallow`. Alternatively, add a folder with kvnode and kvctl of "
                            "that release to RINGKV_OLD_BIN.")
     source = folder / "source"
     shutil.rmtree(source, ignore_errors=True)
-    targets = (*PROGRAMS, *MORE_TARGETS[release])
     # The build takes the commit for --version from git, so it needs a checkout and not only the files.
     for command in (["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, source],
                     ["git", "-C", source, "checkout", "--quiet", "--detach", COMMITS[release]],
                     ["cmake", "-S", source, "--preset", "release", "-DRINGKV_BUILD_TESTS=OFF"],
-                    ["cmake", "--build", source / "build/release", "--target", *targets]):
+                    ["cmake", "--build", source / "build/release", "--target", *PROGRAMS, "ringkv_shared"]):
         subprocess.run(command, check=True)
-    if "ringkv_shared" in targets:
-        shutil.copytree(source / "build/release/lib", folder / "lib", dirs_exist_ok=True)
+    shutil.copytree(source / "build/release/lib", folder / "lib", dirs_exist_ok=True)
     (source / "build/release/bin").rename(folder / "bin")
     shutil.rmtree(source)
 
@@ -69,17 +59,10 @@ def programs_of(release):
 
 
 def program(name, version):
-    """Returns the path of kvnode, kvctl or kvbench. `version` is a release, or NEW for today's program."""
+    """Returns the path of kvnode or kvctl. `version` is a release, or NEW for today's program."""
     path = (BIN.resolve() if version == NEW else programs_of(version)) / name
     assert path.exists(), f"{path} is missing; delete build/release-{version}, or complete RINGKV_OLD_BIN"
     return path
-
-
-def old_kvctl(node, *words, code=DONE):
-    """Runs the kvctl of release 0.2.0, and checks its exit code."""
-    answer = run(program("kvctl", V0_2), "--node", node.address, *words)
-    assert answer.returncode == code, (words, answer.returncode, answer.stderr)
-    return answer
 
 
 def library_of(version):
@@ -99,13 +82,6 @@ def old_python_environment(release):
         yield {**os.environ, "PYTHONPATH": str(module), "RINGKV_LIBRARY": str(library)}
 
 
-def old_python(script, *arguments, release=V0_2):
-    """Runs a script with the Python module and the shared library of a release, and returns its output."""
-    with old_python_environment(release) as environment:
-        return subprocess.run([sys.executable, "-c", script, *arguments], env=environment, check=True, text=True,
-                              stdout=subprocess.PIPE, timeout=5 * WAIT_S).stdout
-
-
 class VersionedCluster(Cluster):
     """A cluster in which node i runs versions[i - 1]."""
 
@@ -123,14 +99,5 @@ class VersionedCluster(Cluster):
         assert node.end() == DONE, node.err()
         meanwhile()
         node.program = program("kvnode", version)
-        node.start()
-        self.wait_all_up()
-
-    def check_downgrade_is_refused(self, node, version):
-        """That version must exit on the node's directory. The node then runs today's program again."""
-        assert node.end() == DONE, node.err()
-        node.program = program("kvnode", version)
-        assert node.refused()[0] != DONE, node.err()
-        node.program = program("kvnode", NEW)
         node.start()
         self.wait_all_up()

@@ -1,4 +1,4 @@
-"""Describes release_0_2.tar.xz. make_release_0_2.py writes it with release 0.2.0, and release_0_2_test.py opens it.
+"""Describes release_0_2.tar.xz, which release 0.2.0 wrote. release_0_2_test.py opens it.
 
 The archive has the directories of three nodes that require TLS, and a chain of three backups. After the last backup, n3
 was stopped. It has missed some updates, which wait as hints, and the drop of a bucket whose name is in use again. n2

@@ -1,4 +1,4 @@
-"""Describes release_0_3.tar.xz. make_release_0_3.py writes it with release 0.3.0, and release_0_3_test.py opens it.
+"""Describes release_0_3.tar.xz, which release 0.3.0 wrote. release_0_3_test.py opens it.
 
 The archive has a cluster secret, the directories of three nodes that were founded from it, and two backups. One bucket
 is both ordered and consistent, and another is local. After the backups, n3 was stopped and a key of the consistent

@@ -1,4 +1,4 @@
-"""Describes release_0_4.tar.xz. make_release_0_4.py writes it with release 0.4.0, and release_0_4_test.py opens it.
+"""Describes release_0_4.tar.xz, which release 0.4.0 wrote. release_0_4_test.py opens it.
 
 The archive has the directories of three nodes, and a restic repository with a full backup and an increment. One bucket
 has a size limit. After the backups, all nodes were killed at once during atomic writes to the pairs of intents_test.py.

@@ -1,4 +1,4 @@
-"""Describes release_0_5.tar.xz. make_release_0_5.py writes it with release 0.5.0, and release_0_5_test.py opens it.
+"""Describes release_0_5.tar.xz, which release 0.5.0 wrote. release_0_5_test.py opens it.
 
 The archive has the directories of three nodes, and a backup. It was written with the clocks set to 2012, so the keys
 in EXPIRED were alive then, and have expired at any date on which the test runs. After the backup, n3 was stopped and

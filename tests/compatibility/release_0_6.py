@@ -1,4 +1,4 @@
-"""Describes release_0_6.tar.xz. make_release_0_6.py writes it with release 0.6.0, and release_0_6_test.py opens it.
+"""Describes release_0_6.tar.xz, which release 0.6.0 wrote. release_0_6_test.py opens it.
 
 The archive has the directories of three nodes, and two backups in format 3. It was written with the clocks set to 2012,
 so a value with SHORT_TTL was alive then, and has expired at any date on which the test runs.

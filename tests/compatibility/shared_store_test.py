@@ -1,4 +1,4 @@
-"""Today's library and kvctl open a lone store that processes of release 0.6.0 shared. make_shared_store.py wrote it.
+"""Today's library and kvctl open a lone store that processes of release 0.6.0 shared.
 
 The clocks were set to 2012, so the key "expired" was alive then. The first holder closed the store after a backup, and
 the second one took over. The key "deleted" was then deleted, "votes" went from 2 to 3, and all processes were killed.

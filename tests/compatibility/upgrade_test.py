@@ -1,15 +1,14 @@
-"""A cluster of each old release is upgraded node by node while old and new clients use it.
+"""A cluster of the previous release is upgraded node by node while old and new clients use it.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster:tests/redis python3 tests/compatibility/upgrade_test.py
 """
 import contextlib
-import shutil
 import signal
 import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_1, V0_2, V0_3, V0_4, V0_5, V0_6, VersionedCluster
+from old_release import NEW, V0_7, VersionedCluster
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -17,8 +16,8 @@ BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(5000)}
 
 
 @unittest.skipUnless(LONG, "for --long")
-class UpgradeFrom030(unittest.TestCase):
-    old = V0_3
+class Upgrade(unittest.TestCase):
+    old = V0_7
 
     @contextlib.contextmanager
     def under_load(self, nodes):
@@ -103,43 +102,6 @@ class UpgradeFrom030(unittest.TestCase):
                 cluster.wait_all_up()
                 self.assertFalse(n1.json("repair")["partial"])
                 self.assertEqual(statistic(n1, n3, "store.keys"), len(BEFORE))
-
-
-class UpgradeFrom040(UpgradeFrom030):
-    old = V0_4
-
-
-class UpgradeFrom050(UpgradeFrom030):
-    old = V0_5
-
-
-class UpgradeFrom060(UpgradeFrom030):
-    old = V0_6
-
-
-class UpgradeFrom020(UpgradeFrom030):
-    old = V0_2
-
-    def test_old_members_ignore_kept_labels_and_refuse_a_replacement_as_before(self):
-        with VersionedCluster([self.old, self.old, NEW], flags=("--partitions", "16")) as cluster:
-            n1, n3 = cluster["n1"], cluster["n3"]
-            load(n1, [("key", "value")])
-            n3.flags = ("--rack", "z", "--keep-labels")
-            cluster.restart(n3, NEW)
-            self.assertIn("`kvctl plan rack n3 z`", " ".join(n3.json("health")["warnings"]))
-            wait_converged(n1)
-
-            n3.end(signal.SIGKILL)
-            shutil.rmtree(n3.data)
-            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
-            self.assertRegex(n3.refused()[1], "refuses: .*rack c")
-            n3.flags = ("--rack", "c", "--keep-labels")
-            n3.start()
-            wait_until(lambda: statistic(n3, n3, "store.keys") == 1, "n3 to be refilled")
-
-
-class UpgradeFrom010(UpgradeFrom020):
-    old = V0_1
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ import time
 import unittest
 
 from disk_test import SHIM
-from processes import BIN, DONE, LONG, ROOT, Cluster, Node, free_ports, load, wait_until
+from processes import BIN, DONE, ROOT, Cluster, Node, free_ports, load, wait_until
 from prometheus import Scrape, promtool
 from support import connect, request
 
@@ -260,26 +260,6 @@ class Trouble(MetricsCase):
             self.assertEqual(clients[-1].recv(1), b"")
             resource.prlimit(n2.process.pid, resource.RLIMIT_NOFILE, limits)
             self.assertGreater(Scrape(n2).sum("ringkv_connections_refused_total", door="client"), 10)
-
-    @unittest.skipUnless(LONG, "builds release 0.1.0")
-    def test_a_member_of_release_0_1_is_named_as_having_no_history(self):
-        sys.path.append(str(ROOT / "tests/compatibility"))
-        from old_release import NEW, V0_1, VersionedCluster
-        cluster = VersionedCluster([NEW, V0_1], http=True)
-        self.addCleanup(cluster.__exit__)
-        n1, n2 = cluster.add(1), cluster.add(2)
-        n2.http = None
-        n1.start()
-        n2.start()
-        cluster.wait_all_up()
-        history = request(n1, "GET", "/v1/history").json
-        self.assertEqual(([member["name"] for member in history["members"]], history["without_history"],
-                          history["unreachable"]),
-                         (["n1"], ["n2"], []))
-        usage, of_n2 = (request(n1, "GET", f"/v1/{path}").json for path in ("usage", "nodes/n2"))
-        self.assertEqual((usage["partial"], usage["without_usage"]), (True, ["n2"]))
-        self.assertEqual((of_n2["samples"], of_n2["peers"], of_n2["warnings"]), ([], None, None))
-        self.assertEqual(n2.kvctl("put", "k", "v").returncode, DONE)
 
 
 @unittest.skipIf(SANITIZED, "Python cannot load a sanitized library")

@@ -4,16 +4,12 @@ import json
 import os
 import signal
 import ssl
-import sys
 import unittest
 
 from connections import Connection, RedisServer, encode, pairs, plain
 from disk_test import SmallDisk
-from processes import DONE, LONG, ROOT, WRONG_USE, Cluster, Node, free_ports, wait_joined, wait_until
+from processes import DONE, LONG, WRONG_USE, Cluster, Node, free_ports, wait_joined, wait_until
 from sick_node_test import with_hanging_disk
-
-sys.path.append(str(ROOT / "tests/compatibility"))
-from old_release import NEW, V0_3, VersionedCluster  # noqa: E402
 
 ASK = "SENTINEL GET-MASTER-ADDR-BY-NAME ringkv"
 FLAGS = ("--partitions", "16")
@@ -305,17 +301,6 @@ class SeveralNodes(SentinelTest):
         (full.directory / "rest").unlink()
         wait_until(lambda: full.resp_port in others(healthy[0]), "the store to open")
         self.wait_agreed([*healthy, full])
-
-    @unittest.skipUnless(LONG, "for --long")
-    def test_a_node_of_release_0_3_is_named_only_after_its_upgrade(self):
-        cluster = self.enterContext(VersionedCluster([V0_3, NEW, NEW], flags=FLAGS, resp=True))
-        old, *new = cluster.live()
-        wait_joined(new[0])
-        self.assertRegex(ask(old, ASK), "^ERR")
-        for node in new:
-            self.assertLessEqual(set(masters(node)), ports(new))
-        cluster.restart(old, NEW)
-        self.wait_agreed(cluster.live())
 
 
 if __name__ == "__main__":

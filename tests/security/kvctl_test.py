@@ -2,16 +2,11 @@
 import json
 import pathlib
 import re
-import sys
 import tempfile
 import unittest
 
-from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, UNKNOWN, WRONG_USE, Cluster, Node, kvctl, run,
-                       wait_until)
+from processes import DONE, FAILED, FORBIDDEN, NOT_FOUND, UNKNOWN, WRONG_USE, Cluster, Node, kvctl, run, wait_until
 from support import Pki
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "compatibility"))
-from old_release import V0_1, program  # noqa: E402
 
 
 class KvctlCase(unittest.TestCase):
@@ -235,12 +230,6 @@ class Secured(KvctlCase):
         self.assertIn(b"FORBIDDEN", run("kvbench", "--node", self.node.address, *load).stderr)
         for flags in (("--http", "https://127.0.0.1:1"), ("--http", "127.0.0.1:1", "--credentials", path)):
             self.refused(run("kvbench", *flags), WRONG_USE, "without TLS")
-
-    @unittest.skipUnless(LONG, "it builds release 0.1.0")
-    def test_a_client_of_release_0_1_is_told_what_it_needs(self):
-        answer = run(program("kvctl", V0_1), "--node", self.node.address, "get", "k")
-        self.assertNotEqual(answer.returncode, DONE)
-        self.assertRegex(answer.stderr.decode(), "FORBIDDEN.*TLS")
 
 
 class Steps(KvctlCase):

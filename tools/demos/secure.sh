@@ -73,7 +73,6 @@ claim "a member's key is refused under another member's id" suite security/peers
 claim "no request fails while the nodes renew their certificates" suite security/under_load_test.py -k renew
 claim "no request fails while the nodes reload their PKI files" suite security/under_load_test.py -k reload
 claim "no request fails through a CA rotation" suite security/removal_test.py Rotation
-claim "no request fails while a cluster of release 0.1.0 is upgraded, enables TLS and requires it" suite compatibility/tls_upgrade_test.py
 claim "a relay sees the keys of a plain cluster, and none after kvctl tls enable" suite security/migration_test.py
 claim_speed
 

@@ -1,4 +1,4 @@
-// A program for the package of release 0.6.0. If it breaks, mend the package, and leave this file as it is.
+// A program for the package of release 0.7.0. If it breaks, mend the package, and leave this file as it is.
 import assert from "node:assert/strict";
 import { connectWithCredentials, type CredentialsOptions, type Entry, type Store } from "ringkv";
 

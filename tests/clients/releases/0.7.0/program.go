@@ -1,4 +1,4 @@
-// A program for the module of release 0.6.0. If it breaks, mend the module, and leave this file as it is.
+// A program for the module of release 0.7.0. If it breaks, mend the module, and leave this file as it is.
 package main
 
 import (
