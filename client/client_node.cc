@@ -31,6 +31,12 @@ Status check(const Welcome& welcome, ClusterId cluster) {
     return forbidden(cat("it speaks version ", welcome.protocol, " of the protocol, this client version ",
                          kProtocolVersion));
   }
+  // Release 0.7.0 is the oldest node, and the first that sets this flag.
+  if (!welcome.takes_runs) {
+    return forbidden(
+        "it runs a release before 0.7.0, which this client does not support: upgrade the node, or use a "
+        "client of its release");
+  }
   if (cluster && welcome.cluster != cluster) {
     return forbidden(cat("it belongs to cluster ", hex(welcome.cluster.value), ", this client to ",
                          hex(cluster.value)))

@@ -91,8 +91,7 @@ Status check_unrecorded_feature(const ClientRequest& request, const RingDescript
   if (planted(Plant::kFingerprintsWithoutFeature)) needs_fingerprints = false;
   if (needs_fingerprints) return check_all_have(kFingerprintsFeature, "0.6.0, which has no fingerprints");
   const auto* put = std::get_if<ClientPut>(&request.body);
-  bool needs_runs = put != nullptr && put->is_run();
-  if (planted(Plant::kRunWithoutFeature)) needs_runs = false;
+  const bool needs_runs = put != nullptr && put->is_run();
   return needs_runs ? check_all_have(kRunsFeature, "0.7.0, which has no bulk imports") : Status();
 }
 

@@ -2,7 +2,6 @@
 
 #include <variant>
 
-#include "base/plants.h"
 #include "base/ring/features.h"
 #include "node/membership/cluster_greetings.h"
 
@@ -19,7 +18,6 @@ bool carries_run(const PeerMessage& message) {
 
 bool must_withhold_run(NodeId to, const PeerMessage& message, const RingDescription& ring,
                        const ClusterGreetings& greetings) {
-  if (planted(Plant::kRunWithoutFeature)) return false;
   if (!carries_run(message)) return false;
   const Member* member = ring.find_member(to);
   const Features* features = member == nullptr ? nullptr : greetings.features_of(*member);

@@ -114,5 +114,16 @@ TEST_F(ClientNodeTest, WhoBelongsToAnotherClusterOrSpeaksAnotherVersionMustNotSe
   EXPECT_FALSE(second.serving());
 }
 
+TEST_F(ClientNodeTest, ANodeOfRelease060MustNotServe) {
+  node.want(now);
+  Welcome of_0_6 = welcome();
+  of_0_6.takes_runs = false;
+
+  EXPECT_EQ(node.welcome(first, of_0_6),
+            forbidden("it runs a release before 0.7.0, which this client does not support: upgrade the node, "
+                      "or use a client of its release"));
+  EXPECT_FALSE(first.serving());
+}
+
 }  // namespace
 }  // namespace ringkv

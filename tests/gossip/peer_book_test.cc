@@ -36,7 +36,8 @@ PeerHello hello_of_other(Boot boot = {200}) {
           .client_address = "10.0.0.2:7401",
           .to = kSelf,
           .lineage = 1,
-          .epoch = 5};
+          .epoch = 5,
+          .features = supported_features()};
 }
 
 PeerWelcome welcome_of_other(Boot boot = {200}) {

@@ -268,8 +268,8 @@ class Connection:
         self.send(PEER_HELLO, b"".join((
             field(1, 2), field(2, 1), fixed64(3, cluster), fixed64(4, node), fixed64(5, disk), fixed64(6, boot),
             field(7, generation), field(8, identity["name"]), field(9, peer_address), fixed64(11, int(to["node"], 16)),
-            field(12, channel), field(13, "bucket-drop"), field(13, "tls"), field(14, to["name"]), field(15, 1))),
-            epoch=epoch)
+            field(12, channel), field(13, "bucket-drop"), field(13, "runs"), field(13, "tls"), field(14, to["name"]),
+            field(15, 1))), epoch=epoch)
         return refusal_in(self.receive(PEER_WELCOME, PEER_REFUSED), PEER_WELCOME)
 
     def ask(self, body, values=b""):

@@ -205,7 +205,7 @@ TEST_F(DroppedBuckets, CanBeMadeAgainManyTimesWithTheLongestName) {
 
 TEST_F(DroppedBuckets, NeedTheFeatureOnEveryMember) {
   ring_.node(3).kill();
-  ring_.node(3).install({});
+  ring_.node(3).install({kRunsFeature});
   start(3);
   ring_.pass(std::chrono::seconds(3));
 

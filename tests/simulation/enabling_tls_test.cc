@@ -66,7 +66,7 @@ TEST_F(EnablingTls, IsRefusedWhileAMemberHasNoKey) {
 TEST_F(EnablingTls, IsRefusedWhileAMemberRunsAnOlderReleaseAndFailsNoRequest) {
   node(3).kill();
   node(3).set_tls(false);
-  node(3).install({kBucketDropFeature});
+  node(3).install({kBucketDropFeature, kRunsFeature});
   bring_back_n3();
   SteadyLoad plain(*this, nullptr);
   expect_refusal("n3: it runs a release without TLS");
@@ -76,7 +76,7 @@ TEST_F(EnablingTls, IsRefusedWhileAMemberRunsAnOlderReleaseAndFailsNoRequest) {
 TEST_F(EnablingTls, KeepsAnOlderReleaseOutAfterwards) {
   ASSERT_EQ(act(1, SecurityAction::kEnableTls), Status());
   node(3).kill();
-  node(3).install({kBucketDropFeature});
+  node(3).install({kBucketDropFeature, kRunsFeature});
   EXPECT_PRED2(mentions, start(3).message(), "(tls): upgrade it");
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/monitoring/views.h"
+#include "tests/simulation/support/scripted_peer.h"
 #include "tests/simulation/support/small_ring.h"
 
 namespace ringkv::simulation {
@@ -25,7 +26,9 @@ class MixedReleases : public testing::Test {
     ring_.pass(std::chrono::seconds(3));
     return serve;
   }
-  void restart_with(uint32_t number, const Features& features) {
+  // The node also gets the feature that every peer must have.
+  void restart_with(uint32_t number, Features features) {
+    features.insert(kRunsFeature);
     if (ring_.node(number).running()) ring_.node(number).kill();
     ring_.node(number).install(features);
     ring_.node(number).start();
@@ -132,6 +135,37 @@ TEST_F(MixedReleases, AMemberThatIsDowngradedWhileTheFeatureIsRecordedStopsServi
 
   EXPECT_FALSE(ring_.node(3).serving());
   EXPECT_TRUE(was_told_to_upgrade("n3"));
+}
+
+// The code matters too: a running member of 0.6.0 would stop if it were FORBIDDEN.
+TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
+  const Features of_0_6 = {"atomic-writes",      "bucket-drop",   "bucket-limits", "cluster-secret",
+                           "consistent-buckets", "cuts",          "fingerprints",  "indexes",
+                           "ordered-buckets",    "retired-boots", "sites",         "tls",
+                           "typed-values",       "vote-batches",  "watch"};
+  const std::string advice =
+      " runs a release before 0.7.0: upgrade the cluster to 0.7.0 first, or stop all nodes and upgrade them "
+      "together";
+  ring_.node(3).kill();
+  ScriptedPeer old(ring_);
+  PeerHello hello = ScriptedPeer::hello_as(ring_.node(3), ring_at(1).description());
+  hello.features = of_0_6;
+  const JoinRequest join{.protocol = kProtocolVersion,
+                         .format = kFormatVersion,
+                         .node = {0x57},
+                         .disk = {0x57},
+                         .boot = {0x57},
+                         .name = "n4",
+                         .rack = "d",
+                         .peer_address = "scripted:7400",
+                         .client_address = "scripted:7401",
+                         .features = of_0_6};
+
+  EXPECT_EQ(old.greet(ring_.node(1), hello, false), invalid_argument("node n3" + advice));
+  EXPECT_EQ(old.join(ring_.node(1), join, false), invalid_argument("node n4" + advice));
+
+  hello.features.insert(kRunsFeature);
+  EXPECT_EQ(old.greet(ring_.node(1), hello, false), Status());
 }
 
 TEST_F(MixedReleases, ClientsGetARingThatTheFirstReleaseCanRead) {

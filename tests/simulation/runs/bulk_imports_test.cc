@@ -7,7 +7,6 @@
 
 #include "base/requests/run_limits.h"
 #include "base/requests/update_codec.h"
-#include "base/ring/features.h"
 #include "tests/simulation/runs/run_ring.h"
 
 namespace ringkv::simulation {
@@ -18,22 +17,6 @@ const RunRing::Keys kOnlyImported{RunRing::kImported};
 size_t copies_in(const RunRing::Answer& answer) {
   const auto* receipt = answer->has_value() ? std::get_if<PutReceipt>(&(*answer)->body) : nullptr;
   return receipt == nullptr ? 0 : receipt->acks.size();
-}
-
-void install_release_without_runs(SimulatedNode& node) {
-  Features older = supported_features();
-  older.erase(std::string(kRunsFeature));
-  node.install(older);
-}
-
-// The result counts the copies of runs that are sent to that node from now on.
-std::shared_ptr<size_t> count_runs_to(RunRing& ring, char name) {
-  auto sent = std::make_shared<size_t>();
-  ring.mail.also_lost = [sent, name](const Letter& letter) {
-    if (letter.type == FrameType::kRunPut && letter.to == name) ++*sent;
-    return false;
-  };
-  return sent;
 }
 
 TEST(BulkImports, ReplaceValuesSiblingsTombstonesAndTypedValues) {
@@ -168,34 +151,6 @@ TEST(BulkImports, GoToTheNextOwnerIfTheFirstIsIncomplete) {
     EXPECT_EQ(ring.write(asked, RunRing::run_of({"k"})), Status()) << asked;
 
     EXPECT_EQ(ring.held_by('3', "k"), kOnlyImported) << asked;
-  }
-}
-
-TEST(BulkImports, AreForbiddenWhileAMemberLacksTheFeature) {
-  RunRing ring;
-  ring.restart('3', install_release_without_runs);
-  const auto sent = count_runs_to(ring, '3');
-
-  for (const char asked : {'1', '4'}) {
-    EXPECT_EQ(ring.write(asked, RunRing::run_of({"k"})),
-              forbidden("n3 runs a release before 0.7.0, which has no bulk imports"));
-  }
-
-  EXPECT_EQ(*sent, 0U);
-  EXPECT_FALSE(ring.holds_record('1'));
-}
-
-TEST(BulkImports, AreNotSentAgainToAnOwnerThatComesBackWithoutTheFeature) {
-  for (const bool is_downgraded : {false, true}) {
-    RunRing ring;
-    const RunRing::Answer answer = ring.begin('1', RunRing::run_of({"k"}), std::chrono::seconds(30));
-    ring.flow("1");
-    const auto sent = count_runs_to(ring, '3');
-
-    ring.restart('3', is_downgraded ? install_release_without_runs : nullptr);
-
-    EXPECT_FALSE(answer->has_value());
-    EXPECT_EQ(*sent == 0, is_downgraded);
   }
 }
 

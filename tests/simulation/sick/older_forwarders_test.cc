@@ -18,7 +18,7 @@ namespace {
 // n1 begins to stop while updates from n2 and n3 are on their way to it. Only n3 runs an older release.
 TEST(OlderForwarders, GetTheRefusalAfterWhichTheyTryTheNextOwner) {
   SmallRing ring(3);
-  ring.node(3).install({kBucketDropFeature, kTlsFeature, kTypedValuesFeature});
+  ring.node(3).install({kBucketDropFeature, kRunsFeature, kTlsFeature, kTypedValuesFeature});
   ring.found();
   ring.pass(std::chrono::seconds(5));
   const RingView& view = ring.node(1).life()->ring_view();

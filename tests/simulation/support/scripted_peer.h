@@ -53,7 +53,9 @@ class ScriptedPeer final : private TransportHandler {
     return dial(to, hello, encrypted);
   }
   // Dials, asks to be admitted, and returns the answer.
-  Status join(const SimulatedNode& to, const JoinRequest& request) { return dial(to, request, true); }
+  Status join(const SimulatedNode& to, const JoinRequest& request, bool encrypted = true) {
+    return dial(to, request, encrypted);
+  }
   // Uses the connection of the last greeting, whatever the answer was.
   void send(const PeerMessage& message) {
     CHECK(
