@@ -74,7 +74,8 @@ Result<GetRequest::Plan> Gets::plan(const GetRequest::Question& question, Time n
     return plan;
   }
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(question.bucket);
-  if (bucket == nullptr) return invalid_argument("there is no such bucket any more");
+  if (bucket == nullptr)
+    return invalid_argument("there is no such bucket any more").with_reason(StatusReason::kNoSuchBucket);
   const auto* client = question.as<ForClient>();
   const Result<uint32_t> read_quorum =
       quorum_for("r", client == nullptr ? 0 : client->r, scope.default_r(*bucket), owners);

@@ -136,7 +136,8 @@ bool ScanRequest::is_past_range(std::string_view position) const {
 // Adds the partition to what its owners are asked, or says why it can't be read.
 Status ScanRequest::plan(const RingView& view, Partition partition) {
   if (view.ring().description().has_dropped(question_.bucket))
-    return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"));
+    return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"))
+        .with_reason(StatusReason::kNoSuchBucket);
   if (Status status = check_site_serves(view, question_.scope); !status.ok()) return status;
   const TokenRange tokens = tokens_of_partition(partition, view.ring().partitions());
   if (selection() != nullptr && !selection()->reads_any_of(tokens.first, tokens.last)) return {};
