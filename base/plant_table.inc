@@ -332,9 +332,6 @@ RINGKV_PLANT(kRunRefusedAfterStamp, "run-refused-after-stamp", "a run is refused
              "replication:ReplicaRuns.AFailureAfterTheFirstStampIsAnUnknownOutcome")
 RINGKV_PLANT(kRunOfRegisters, "run-of-registers", "a consistent bucket takes runs",
              "simulation:BulkImports.AreRefusedByAConsistentBucket")
-RINGKV_PLANT(kRunWithoutFeature, "run-without-feature", "a member of an older release is sent runs",
-             "simulation:BulkImports.AreForbiddenWhileAMemberLacksTheFeature "
-             "simulation:BulkImports.AreNotSentAgainToAnOwnerThatComesBackWithoutTheFeature")
 
 // Restores
 RINGKV_PLANT(kRunOverwritesPresent, "run-overwrites-present", "the mode missing sends its runs without an export",

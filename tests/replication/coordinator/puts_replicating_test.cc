@@ -321,7 +321,7 @@ TEST(LingeringPuts, AskAgainForAHintThatALinkHasLost) {
   const std::string key = cluster.key_of(1);
   cluster.hold = [](const Letter&) { return true; };
   cluster.see_unreachable({3});
-  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}});
+  const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .context = ""});
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.restore_link(1, 4);

@@ -346,9 +346,12 @@ class ClusterFixture {
   }
 
   void carry(Node& from, MessageOutbox& outbox) {
+    // All are observed first, because a letter to oneself is served at once, and may lead to later stamps.
+    for (const MessageOutbox::Envelope& envelope : outbox.envelopes()) {
+      if (observe) observe({from.id, envelope.to, from.ring->epoch(), envelope.message});
+    }
     for (MessageOutbox::Envelope& envelope : outbox.envelopes()) {
       Letter letter{from.id, envelope.to, from.ring->epoch(), std::move(envelope.message)};
-      if (observe) observe(letter);
       if (envelope.after_records) {
         from.waiting.emplace_back(from.fixture.store->open_batch(), std::move(letter));
       } else {
