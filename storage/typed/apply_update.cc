@@ -43,8 +43,17 @@ std::vector<TypedState> sibling_states(const Record& record, uint64_t now_ms) {
   if (!has_plain_siblings(record, now_ms)) return states;
   for (const Version& version : record.versions) {
     if (!is_live(version, now_ms)) continue;
-    TypedState& state = states.emplace_back(*state_of(version));
+    TypedState state = *state_of(version);
     if (state.cell.shares.empty()) add_origin(state.cell, version.dot);
+    // Concurrent expiries copy a value. If the copies stayed apart, each further race would double them.
+    const auto copy = std::find_if(states.begin(), states.end(), [&state](const TypedState& other) {
+      return other.cell.base_time == state.cell.base_time && other.cell.base == state.cell.base;
+    });
+    if (copy == states.end()) {
+      states.push_back(std::move(state));
+    } else {
+      join_state(*copy, std::move(state));
+    }
   }
   return states;
 }
@@ -65,8 +74,10 @@ bool uses_string(const Operation& operation) {
 class Updater {
  public:
   // `state` is the join of the record's versions.
-  Updater(const Record& record, std::optional<TypedState> state, const UpdateMoment& moment)
+  Updater(const Record& record, std::optional<TypedState> state, bool joins_siblings,
+          const UpdateMoment& moment)
       : record_(record),
+        joins_siblings_(joins_siblings),
         moment_(moment),
         state_(std::move(state)),
         siblings_(sibling_states(record, moment.now_ms)),
@@ -302,11 +313,11 @@ class Updater {
     return {.number = 1};
   }
 
-  // Each sibling is tested by its own expiry.
+  // Each sibling is tested by its own expiry, unless the caller sees only their join.
   OperationResult expire_siblings(const Operation& operation, uint64_t wanted) {
     OperationResult result;
     for (TypedState& sibling : siblings_) {
-      if (bars_expiry(operation, sibling.expires_at_ms, wanted)) continue;
+      if (bars_expiry(operation, (joins_siblings_ ? *state_ : sibling).expires_at_ms, wanted)) continue;
       sibling.expires_at_ms = wanted;
       sibling.expiry_time = moment_.time;
       has_new_expiry_ = true;
@@ -389,6 +400,7 @@ class Updater {
   }
 
   const Record& record_;
+  const bool joins_siblings_;
   const UpdateMoment& moment_;
   std::optional<TypedState> state_;
   std::vector<TypedState> siblings_;  // They count only until the value is changed.
@@ -458,7 +470,7 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
   const bool only_deletes = update.operations == std::vector{Operation::remove()};
   if (!state.ok() && !only_deletes) return state.status();
   if (state.ok() && *state) guard_expired_siblings(**state, record, moment);
-  Updater updater(record, state.ok() ? *std::move(state) : TypedState(), moment);
+  Updater updater(record, state.ok() ? *std::move(state) : TypedState(), update.joins_siblings, moment);
   AppliedUpdate applied{.outcome = {.now_ms = moment.now_ms}};
   size_t bytes = 0;
   for (const Operation& operation : update.operations) {

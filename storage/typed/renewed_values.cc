@@ -35,11 +35,14 @@ bool has_plain_siblings(const Record& record, uint64_t now_ms) {
          std::all_of(versions.begin(), versions.end(), is_plain_or_gone);
 }
 
-std::string plain_value(Version version) {
-  if (version.kind == VersionKind::kValue) return std::move(version.value);
+Version as_plain_value(Version version) {
+  if (version.kind == VersionKind::kValue) return version;
   std::optional<Cell> cell = cell_in(version);
   CHECK(cell.has_value());
-  return std::move(cell->base);
+  version.kind = VersionKind::kValue;
+  version.value = std::move(cell->base);
+  version.time = cell->base_time;
+  return version;
 }
 
 bool has_seen_value(const CausalContext& context, const Version& version) {

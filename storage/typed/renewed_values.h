@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <vector>
 
 #include "storage/record/record.h"
@@ -14,8 +13,8 @@ namespace ringkv {
 // True if the record has several live versions, and each is a plain value, perhaps with a new expiry.
 bool has_plain_siblings(const Record& record, uint64_t now_ms);
 
-// The version must be such a plain value.
-std::string plain_value(Version version);
+// The version must be such a plain value. The result has its bytes, and the time at which they were written.
+Version as_plain_value(Version version);
 
 // True if the version is typed, and the context covers all writes that have made its value.
 bool has_seen_value(const CausalContext& context, const Version& version);

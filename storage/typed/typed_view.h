@@ -13,7 +13,7 @@
 
 namespace ringkv {
 
-// If this is false, readers see each live sibling by itself (plain_value() in renewed_values.h).
+// If this is false, readers see each live sibling by itself (as_plain_value() in renewed_values.h).
 bool shows_joined_value(const Record& record, uint64_t now_ms);
 
 // The join of the live siblings, or nothing if the key does not exist.

@@ -135,6 +135,15 @@ TEST_F(Siblings, LookLikeTheLatestOneToRedisClients) {
   EXPECT_EQ(values(), Values{"6"});
 }
 
+TEST_F(Siblings, AreTestedByTheLatestExpiryForRedisClients) {
+  add("lasting");
+  EXPECT_EQ(ask(ClientPut{.key = "k", .change = PutValue{"latest"}, .context = "", .ttl_ms = 50'000}).status,
+            Status());
+
+  EXPECT_EQ(RespCaller(ring_, owners_[2]).call({"EXPIRE k 100 NX", "TTL k", "EXPIRE k 100 GT", "TTL k"}),
+            (Values{":0", ":50", ":1", ":100"}));
+}
+
 TEST_F(Siblings, DoNotAriseFromANewExpiryBetweenAGetAndItsPut) {
   for (const Change& first : {Change::set("old"), Change::append("old"), Change::increment(),
                               Change::hash_set("field", "old"), Change::set_add("old")}) {

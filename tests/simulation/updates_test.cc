@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/requests/update_codec.h"
+#include "base/requests/whole_key_codec.h"
 #include "base/ring/features.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
@@ -314,6 +315,30 @@ TEST_F(Updates, OfTheExpiryNeverUndoAConcurrentSet) {
   EXPECT_EQ(std::set(values.begin(), values.end()), (std::set<std::string>{"new", "old"}));
   EXPECT_EQ(RespCaller(ring_, third_).call({"SELECT loose", "GET k", "PERSIST k"}),
             (RespCaller::Lines{"+OK", "new", ":1"}));
+}
+
+// A restore makes the last sibling the latest.
+TEST_F(Updates, OfTheExpiryLeaveAConcurrentSetLastInAnExport) {
+  update(first_, {Change::set("old")});
+  concurrently({Change::set("new")}, {Change::expire(std::chrono::hours(1))});
+
+  const ClientReply reply = ring_.ask_at(
+      first_,
+      ClientScan{.bucket = bucket_, .values = true, .exported = ExportRange{.last_token = UINT64_MAX}});
+
+  ASSERT_EQ(reply.status, Status());
+  const Result<ExportPage> page = decode_export_page(std::get<EncodedExport>(reply.body).bytes);
+  EXPECT_EQ(page->keys.at(0).whole.siblings.back().value, "new");
+}
+
+TEST_F(Updates, OfTheExpiryThatRaceAgainAndAgainDoNotMultiplyTheValue) {
+  update(first_, {Change::set("v")});
+
+  for (int race = 0; race < 4; ++race)
+    concurrently({Change::expire(std::chrono::hours(1))}, {Change::expire(std::chrono::hours(2))});
+
+  EXPECT_EQ(shown(), "v");
+  EXPECT_EQ(stored_at(first_).size(), 2U);
 }
 
 TEST_F(Updates, ThatAreRepeatedAtTheSameBootGetTheirFirstResults) {

@@ -36,11 +36,11 @@ std::string hash_of_versions(const std::vector<Version>& versions) {
 
 // Equal values count once, as for a get. The latest of them stays, with the longest life.
 std::vector<Sibling> siblings_by_time(std::vector<Version> versions) {
+  for (Version& version : versions) version = as_plain_value(std::move(version));
   std::sort(versions.begin(), versions.end(), [](const Version& a, const Version& b) { return beats(b, a); });
   std::vector<Sibling> siblings;
   for (Version& version : versions) {
-    Sibling sibling{.expires_at_ms = version.expires_at_ms};
-    sibling.value = plain_value(std::move(version));
+    Sibling sibling{std::move(version.value), version.expires_at_ms};
     const auto equal = std::find_if(siblings.begin(), siblings.end(), [&sibling](const Sibling& other) {
       return other.value == sibling.value;
     });

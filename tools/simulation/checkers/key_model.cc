@@ -100,7 +100,12 @@ class ModelStep {
     const bool has_changed = std::any_of(held_.begin(), held_.end(), changes);
     HeldValues state = held_;
     for (HeldValue& one : state) one.expiry_days = call_.expiry_days;
-    offer({.number = has_changed ? 1 : 0}, std::move(state));
+    if (call_.port == KeyCall::Port::kLibrary || held_.empty())
+      return offer({.number = has_changed ? 1 : 0}, std::move(state));
+    // A Redis client sees only the latest value's expiry.
+    for (const HeldValue& one : held_) {
+      if (may_be_latest(one)) offer({.number = changes(one) ? 1 : 0}, changes(one) ? state : held_);
+    }
   }
 
   void set(Answer answer) {
