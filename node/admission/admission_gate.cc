@@ -334,6 +334,9 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
   const Time now = parts_.clock.now();
   if (tracked.waiting != nullptr) end_wait(tracked, now);
   if (tracked.stage != Stage::kNotStarted) {
+    // The connection's later writes may have waited for this one, in their port's own queue.
+    if (tracked.connection != 0)
+      parts_.has_given_up(tracked.door, tracked.connection, now - tracked.arrived_at);
     running_ -= tracked.weight;
     queue_.on_ended(tracked.party, tracked.weight);
   }

@@ -53,6 +53,7 @@ void Forwards::add(RequestNumber number, Forward forward, MessageOutbox& outbox)
     Target& target = targets_.try_emplace(forward.to, Target{.heard_at = now, .alive_at = now}).first->second;
     forward.held_bytes = bytes_of(*put);
     environment_.held_bytes += forward.held_bytes;
+    target.owes_answer = true;
     ++target.backlog.writes;
     target.backlog.bytes += forward.held_bytes;
     forward.is_held_back = must_hold_back(forward, target);
@@ -82,12 +83,18 @@ void Forwards::on(NodeId from, const ForwardProbe& probe, Time now, MessageOutbo
 void Forwards::on_alive(NodeId node, Time now, MessageOutbox& outbox) {
   const auto target = targets_.find(node);
   if (target == targets_.end()) return;
+  if (target->second.backlog.writes == 0) {
+    targets_.erase(target);
+    return;
+  }
   target->second.alive_at = now;
   target->second.next_probe_at = now;
+  target->second.owes_answer = false;
   for (const RequestNumber number : std::exchange(target->second.held_back, {})) {
     if (refuse_if_unwanted(number, now, outbox)) continue;
     Forward& held = forwards_.at(number);
     held.is_held_back = false;
+    targets_.at(node).owes_answer = true;
     send(number, held, outbox);
   }
 }
@@ -146,7 +153,7 @@ Forwards::Forward Forwards::take(RequestNumber number) {
   Target& target = targets_.at(forward.to);
   target.held_back.erase(number);
   target.backlog.bytes -= forward.held_bytes;
-  if (--target.backlog.writes == 0) targets_.erase(forward.to);
+  if (--target.backlog.writes == 0 && !target.owes_answer) targets_.erase(forward.to);
   return forward;
 }
 
@@ -208,6 +215,10 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, M
 
 // What its target may have taken stays with it. The rest begins anew.
 std::vector<Forwards::Returned> Forwards::on_ring(Time now, MessageOutbox& outbox) {
+  std::erase_if(targets_, [this](const auto& target) {
+    return target.second.backlog.writes == 0 &&
+           environment_.view.ring().description().find_member(target.first) == nullptr;
+  });
   std::vector<Returned> returned;
   for (const RequestNumber number : sorted_numbers(forwards_)) {
     Forward& forward = forwards_.at(number);

@@ -84,8 +84,9 @@ class Forwards {
 
   struct Target {
     Backlog backlog;
-    Time heard_at;  // or when the backlog began
-    Time alive_at;  // This is the same, but the answer to a probe counts too.
+    Time heard_at;             // or when the backlog began
+    Time alive_at;             // This is the same, but the answer to a probe counts too.
+    bool owes_answer = false;  // It has been silent since the last write or probe.
     Time next_probe_at = {};
     std::set<RequestNumber> held_back = {};
   };
@@ -102,7 +103,7 @@ class Forwards {
 
   RequestEnvironment& environment_;
   std::unordered_map<RequestNumber, Forward> forwards_;
-  std::unordered_map<NodeId, Target> targets_;  // those with a backlog
+  std::unordered_map<NodeId, Target> targets_;  // the members that have a backlog, or owe an answer
 };
 
 }  // namespace ringkv

@@ -21,14 +21,6 @@ namespace ringkv {
 
 class PutRequest {
  public:
-  // What a write without a context replaces, if it reads first.
-  enum class Replaces : uint8_t {
-    kWhatWasRead,
-    kAlsoOwnCopy,  // It also replaces all that the replica holds at the stamp.
-    // This is the same for a blind put, which goes on even if the read fails.
-    kOwnCopyAndWhatCanBeRead,
-  };
-
   struct Asked {
     std::string bucket;
     std::string key;
@@ -43,8 +35,8 @@ class PutRequest {
     RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
     RequestScope scope = {};
-    bool is_run = false;  // `key` and `place` are then those of its first key.
-    Replaces replaces = Replaces::kWhatWasRead;
+    bool is_run = false;      // `key` and `place` are then those of its first key.
+    bool needs_read = false;  // Other writes go on even if their read fails.
   };
 
   // It asks owners what there is to replace; nothing has been stamped.

@@ -14,7 +14,6 @@
 namespace ringkv {
 namespace {
 
-using Replaces = PutRequest::Replaces;
 using Reading = PutRequest::Reading;
 using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
@@ -22,13 +21,6 @@ using Replicating = PutRequest::Replicating;
 
 bool reads_versions(const ClientPut& put) {
   return put.read_first || put.traits().read_first == ReadFirst::kVersions;
-}
-
-Replaces replacing_of(const ClientPut& put, bool takes_updates) {
-  if (!reads_versions(put)) return Replaces::kOwnCopyAndWhatCanBeRead;
-  if (planted(Plant::kKeepUnreadUpdate)) return Replaces::kWhatWasRead;
-  // An update that comes after the read writes the old value anew, which would survive as a sibling.
-  return takes_updates ? Replaces::kAlsoOwnCopy : Replaces::kWhatWasRead;
 }
 
 bool is_announcing(const PutRequest& put) {
@@ -97,7 +89,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .api_token = put.token,
                                   .scope = scope,
                                   .is_run = put.is_run(),
-                                  .replaces = replacing_of(put, takes_updates(draft->stamp.bucket))},
+                                  .needs_read = reads_versions(put)},
                 arrival.now);
   puts_.at(request).original() = std::move(original);
   wake_at(request, arrival.deadline);
@@ -236,7 +228,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Moment moment, Mess
   CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, scope.default_r(*bucket), owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
-  if (put.asked().replaces == Replaces::kOwnCopyAndWhatCanBeRead) wake_at(request, put.half_time());
+  if (!put.asked().needs_read) wake_at(request, put.half_time());
   for (const NodeId owner : owners) {
     if (view.is_reachable(owner)) {
       ask(owner, request, put, outbox);
@@ -321,9 +313,8 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
   PutRequest& put = puts_.at(request);
   auto& reading = std::get<Reading>(put.stage());
   const Quorum& answers = reading.answers;
-  const Replaces replaces = put.asked().replaces;
-  const bool gives_up_read = replaces == Replaces::kOwnCopyAndWhatCanBeRead &&
-                             (!answers.possible() || moment.now >= put.half_time());
+  const bool gives_up_read =
+      !put.asked().needs_read && (!answers.possible() || moment.now >= put.half_time());
   if (!answers.possible() && !gives_up_read) {
     return finish(request,
                   refusal(unavailable(cat(
@@ -337,10 +328,14 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
     return return_for_typed_value(request, moment, outbox);
   StampPut stamp = std::move(reading.stamp);
   reading.held.join(stamp.seen);
-  if (replaces == Replaces::kWhatWasRead) {
-    stamp.context = std::move(reading.held);
-  } else {
+  // An update that has come after the read has written the old value anew, which would survive as a sibling.
+  bool may_miss_update = takes_updates(put.asked().bucket);
+  if (planted(Plant::kKeepUnreadUpdate)) may_miss_update = false;
+  const bool replaces_own_copy = may_miss_update || !put.asked().needs_read;
+  if (replaces_own_copy) {
     stamp.seen = std::move(reading.held);
+  } else {
+    stamp.context = std::move(reading.held);
   }
   this->stamp(request, std::move(stamp), moment, outbox);
 }

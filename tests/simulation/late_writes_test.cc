@@ -128,6 +128,20 @@ TEST_F(LateWrites, OfAClientThatHasHungUpAreDroppedIfTheyWereHeldBack) {
   EXPECT_EQ(other_.call({"GET k"}), Lines{"first"});
 }
 
+TEST_F(LateWrites, OfAClientThatHasHungUpAtOnceAreDroppedBehindASlowWrite) {
+  RespCaller impatient(ring_, owners_[2]);
+  first_.freeze(Seconds(1));
+  impatient.send({"SET k begun"});
+  ring_.pass(std::chrono::milliseconds(20));
+  impatient.send({"SET k abandoned"});
+  ring_.pass(std::chrono::milliseconds(80));
+  impatient.hang_up();
+
+  ring_.settle();
+
+  EXPECT_EQ(stored(), "begun");
+}
+
 TEST_F(LateWrites, OfAClientThatHasHungUpLeaveTheQueueForAdmission) {
   // One of these values is all that the pace allows in ten seconds.
   for (const uint32_t owner : owners_)
