@@ -33,7 +33,7 @@ from transfers_checker import ACCOUNTS, OPENING_BALANCE, check_backup, check_pro
 from values_checker import check_values, has_written
 from watches import WatchedWriters, Watchers
 from watches_checker import check_watches
-from workload import Workload
+from workload import PLAIN_BUCKET, Workload
 
 AnyLoad = TypeVar("AnyLoad", bound=Load)
 
@@ -89,6 +89,9 @@ class Part:
 
 class ValuesPart(Part):
     """check_history.cc judges these calls."""
+
+    def buckets(self) -> dict[str, Sequence[str]]:
+        return {PLAIN_BUCKET: ("--scope", "local") if self._settings.sites > 1 else ()}
 
     def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
         ports = [port for number in range(4) for port in opened_in(busy, (

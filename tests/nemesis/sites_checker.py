@@ -5,7 +5,7 @@ from typing import Iterable
 from history import Call, Fields, Violation
 from values_checker import has_written
 
-LOCAL_TYPES = ("plain", "counter", "set")  # These calls go to the default bucket.
+LOCAL_TYPES = ("plain", "counter", "set")  # These calls go to local buckets.
 
 
 def as_seen_in(site: str, events: Iterable[Fields]) -> list[Fields]:

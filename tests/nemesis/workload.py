@@ -13,6 +13,13 @@ from ports import Port, RedisPort
 WRITES_OF_KEY_MAX = 30
 KEYS_IN_USE = 3  # of each type
 PAUSE_S = 0.04
+PLAIN_BUCKET = "plain"  # It takes no updates, so any owner stamps its writes.
+
+
+def bucket_of(key: str) -> Fields:
+    """The plain keys of slot 0 share the default bucket with the counters and sets."""
+    kind, slot, _ = key.split(":")
+    return {"bucket": PLAIN_BUCKET} if kind == "plain" and slot != "0" else {}
 
 
 class Workload(Load):
@@ -41,7 +48,7 @@ class Workload(Load):
         return list(self._writes)
 
     def get(self, port: Port, key: str) -> Fields:
-        return self._history.call(port, type=key.split(":")[0], verb="get", key=key)
+        return self._history.call(port, type=key.split(":")[0], verb="get", key=key, **bucket_of(key))
 
     def _reserve_write(self, kind: str, slot: int) -> tuple[str, int]:
         """Returns the slot's key and the number of the write."""
@@ -59,7 +66,7 @@ class Workload(Load):
             return
         write = {"verb": "delete"} if chance.random() < 0.25 else {"verb": "put", "value": f"{key}.{number}"}
         self._history.call(port, type="plain", key=key, context=seen["context"], after=seen["id"],
-                           primary=chance.random() < 0.5, **write)
+                           primary=chance.random() < 0.5, **write, **bucket_of(key))
 
     def _add(self, port: Port, kind: str, slot: int, chance: random.Random) -> None:
         primary = not isinstance(port, RedisPort) and chance.random() < 0.5

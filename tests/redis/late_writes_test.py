@@ -82,7 +82,8 @@ class PausedOwner(unittest.TestCase):
         with concurrent.futures.ThreadPoolExecutor() as pool, paused(n1):
             sent = pool.submit(direct.send, encode("SET", direct_key, "x" * 1_000_000))
             replies = other.pipeline(["SET", key, "x" * 200_000] for key in forwarded)
-            self.assertEqual({reply.split()[0] for reply in replies}, {"UNKNOWN"})
+            # The writes that n2 has held back go to the next owner.
+            self.assertEqual({reply.split()[0] for reply in replies} - {"OK"}, {"UNKNOWN"})
             wait_until(lambda: cluster.states(n2)["n1"] == "down", "n1 to count as down")
             self.assertEqual(other.pipeline(["SET", key, "new"] for key in keys), ["OK"] * len(keys))
 

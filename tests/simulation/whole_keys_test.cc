@@ -82,9 +82,14 @@ TEST_F(ExportsAndImports, KeepSiblingsWithTheirOrderAndTheirExpiry) {
 }
 
 TEST_F(ExportsAndImports, AnImportReplacesWhatItsOwnerHasMissed) {
-  ring_.cut(owners_[0], owners_[1]);
-  ring_.settle();
+  // An owner that knew of the loss would read first in any case.
+  const std::string first = ring_.node(owners_[0]).name();
+  ring_.network().set_interceptor(
+      [&first](const SimulatedNetwork::Way& way, const Frame& frame, const auto&) {
+        return way.to == first && frame.type == FrameType::kReplicaPut;
+      });
   put(owners_[1], "k", "missed");
+  ring_.network().set_interceptor(nullptr);
 
   const WholeKey whole{.key = "k", .siblings = {{"imported"}}};
   ASSERT_EQ(import(owners_[0], whole), Status());

@@ -31,6 +31,7 @@ class RequestTrace {
  public:
   explicit RequestTrace(std::string_view operation) {
     ring_.found();
+    ring_.pass(std::chrono::seconds(5));  // Until their first anti-entropy, owners read before a blind put.
     std::vector<Address> doors;
     for (uint32_t number = 1; number <= kNodes; ++number)
       doors.push_back(ring_.node(number).client_addresses().front());
