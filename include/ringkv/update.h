@@ -3,8 +3,8 @@
 // Concurrent updates of one key merge by themselves, so these types never show siblings. A counter is a
 // string that holds a decimal integer.
 //
-// Puts can leave siblings. kExpire keeps them all, and kSet and kDelete replace them. An update that needs the
-// value fails with TOO_MANY_SIBLINGS.
+// Puts can leave siblings. kExpire keeps them all, and kSet and kDelete replace them. An update that needs
+// the value fails with TOO_MANY_SIBLINGS.
 #pragma once
 
 #include <chrono>
