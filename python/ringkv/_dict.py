@@ -152,6 +152,7 @@ class Dict(MutableMapping[str, Any]):
 
         For a missing key, the function gets a copy of `default`. Without one, modify raises KeyError. The function runs
         again after a conflict, so it should have no other effects. If it raises an exception, nothing is written.
+        If it returns None for a dict or a list, as `list.sort` and `dict.update` do, modify raises TypeError.
         """
         name, text = _key_of(key), None if default is _MISSING else _json_of(default)
 
@@ -159,14 +160,11 @@ class Dict(MutableMapping[str, Any]):
             found = transaction.get(name)
             if not found and text is None:
                 raise KeyError(key)
-
-            def read() -> Any:
-                return _value_of(key, found) if found else json.loads(text or b"")
-
-            given = read()
+            given = _value_of(key, found) if found else json.loads(text or b"")
             value = function(given)
-            if value is None and isinstance(given, (dict, list)) and given != read():
-                raise TypeError("the function has changed its argument and returned None; return the new value")
+            if value is None and isinstance(given, (dict, list)):
+                raise TypeError(f"the function returned None for the {type(given).__name__} of key {key!r}; return the "
+                                "new value, or assign db[key] = None to store None")
             transaction.update(name, [Operation.set(_json_of(value), keep_ttl=bool(found))])
             return value
 

@@ -101,8 +101,19 @@ class Modify(DictCase):
         self.assertEqual((db["k"], default), ([1], []))
         self.assertRaises(ZeroDivisionError, db.modify, "k", lambda value: 1 / 0)
         self.assertRaisesRegex(TypeError, "returned None", db.modify, "k", lambda items: items.append(2))
-        self.assertEqual((db["k"], db.modify("k", lambda items: None)), ([1], None))
+        self.assertEqual(db["k"], [1])
         self.assertEqual(db.modify("none", lambda value: [value], default=None), [None])
+
+    def test_none_replaces_no_dict_or_list(self):
+        db = self.open_dict()
+        for value, function in (({"on": True}, lambda user: user.update(on=True)), ([1, 2], list.sort),
+                                ({}, dict.clear), ([], list.clear)):
+            db["k"] = value
+            self.assertRaisesRegex(TypeError, "returned None", db.modify, "k", function)
+            self.assertRaisesRegex(TypeError, "returned None", db.modify, "missing", function, default=value)
+            self.assertEqual(dict(db.items()), {"k": value})
+        db["k"] = 1
+        self.assertEqual((db.modify("k", lambda number: None), db["k"]), (None, None))
 
     def test_it_keeps_the_expiry(self):
         db = self.open_dict()
