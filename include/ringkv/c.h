@@ -292,7 +292,7 @@ ringkv_code_t ringkv_request_options_set_operation_id(ringkv_request_options_t* 
 // buckets refuse a condition, and so does ringkv_modify, which makes its own.
 ringkv_code_t ringkv_request_options_set_if_revision(ringkv_request_options_t* options, uint64_t revision);
 // For modify in a consistent bucket. If another write has come after the read, modify pauses and begins
-// again, up to this many times in all. The default is 1.
+// again, up to this many times in all. By default, only the timeout limits the attempts.
 ringkv_code_t ringkv_request_options_set_attempts(ringkv_request_options_t* options, uint32_t attempts);
 // For updates, which also take an operation id. By default an operation with a fault fails the whole update.
 // With this option that operation is skipped, and its result names the fault.

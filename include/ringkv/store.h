@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -342,8 +343,9 @@ struct ModifyOptions {
   // For all reads, writes and pauses together. The time that the function takes doesn't count.
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   // In a consistent bucket, the write fails if another one has come after the read. The key is then read and
-  // the function is called again, up to this many times in all. It must be at least 1.
-  uint32_t attempts = 1;
+  // the function is called again, up to this many times in all. It must be at least 1. By default, only the
+  // timeout limits the attempts.
+  uint32_t attempts = std::numeric_limits<uint32_t>::max();
   std::optional<Scope> scope = {};  // of both the read and the write
 };
 

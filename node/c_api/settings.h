@@ -165,7 +165,7 @@ struct RequestOptions {
   PutOptions put;
   uint32_t r = 0;
   uint32_t page_size = 0;
-  uint32_t attempts = 1;
+  uint32_t attempts = ModifyOptions().attempts;
   bool keys_only = false;
   bool keep_going = false;
   std::string from;

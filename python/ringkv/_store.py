@@ -158,7 +158,7 @@ class Store(Addresses):
 
     def modify(self, key: Key, function: Modifier, *, bucket: str | None = None, r: int | None = None,
                w: int | None = None, durability: Durability | None = None, primary: bool = False,
-               ttl: Duration | None = None, attempts: int = 1, scope: Scope | None = None,
+               ttl: Duration | None = None, attempts: int | None = None, scope: Scope | None = None,
                timeout: Duration | None = None) -> Receipt:
         """Reads a key, calls `function` with the list of its values, and writes the result in place of those values.
 
@@ -167,8 +167,8 @@ class Store(Addresses):
         is applied at most once. Like a put, it drops the key's expiry: the new value gets `ttl`, or the bucket's.
 
         In a consistent bucket, the write fails if another one has come after the read. modify then makes a random pause
-        and begins again, up to `attempts` times in all or until the timeout, before it raises ConditionFailedError. In
-        other buckets the function runs at most once, and a concurrent write stays as a sibling.
+        and runs the function again. It raises ConditionFailedError at the timeout, or after `attempts` runs if you set
+        that. In other buckets the function runs at most once, and a concurrent write stays as a sibling.
         """
         options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, attempts=attempts,
                            scope=scope, timeout=timeout)

@@ -566,7 +566,12 @@ static void decide_after_rival(ringkv_modification_t* modification) {
 
 static void test_attempts_of_modify(ringkv_store_t* store, const char* bucket) {
   ringkv_request_options_t* options = options_of_new_consistent_bucket(store, bucket);
+  struct rival first_rival = {store, options, 2, 0};
+  OK(ringkv_modify(store, options, BYTES("m"), decide_after_rival, &first_rival, NULL, &error));
+  REQUIRE(first_rival.calls == 3);
+
   struct rival rival = {store, options, 3, 0};
+  OK(ringkv_request_options_set_attempts(options, 1));
   FAILS(ringkv_modify(store, options, BYTES("m"), decide_after_rival, &rival, NULL, &error),
         RINGKV_CONDITION_FAILED, "");
   REQUIRE(rival.calls == 1);

@@ -131,8 +131,7 @@ class Calls(TestCase):
     def test_functions_that_compete_lose_no_write(self):
         drivers, shared = self.drivers(), {"bucket": CLIENTS[0]}
         calls = [db.start(call, value=b"x", **arguments, **shared) for _ in range(3) for db in drivers
-                 for call, arguments in (("modify", {"key": b"m", "attempts": 1000}),
-                                         ("transact", {"keys": [b"t1", b"t2"]}))]
+                 for call, arguments in (("modify", {"key": b"m"}), ("transact", {"keys": [b"t1", b"t2"]}))]
         for call in calls:
             call.result(WAIT_S)
         for key in (b"m", b"t1", b"t2"):

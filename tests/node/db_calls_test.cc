@@ -147,7 +147,8 @@ TEST_P(StoreCalls, ModifyIsACompareAndSetInAConsistentBucket) {
     return "ours";
   };
 
-  const Status lost = store_.modify("k", interrupted, {.bucket = "exact", .timeout = kSlowMachine}).status();
+  const Status lost =
+      store_.modify("k", interrupted, {.bucket = "exact", .timeout = kSlowMachine, .attempts = 1}).status();
 
   EXPECT_EQ(lost.code(), StatusCode::kConditionFailed);
   EXPECT_GT(theirs, 0U);
@@ -160,8 +161,7 @@ TEST_P(StoreCalls, EachOfManyContendersModifiesAConsistentKeyOnce) {
   ASSERT_TRUE(Admin(store_).create_bucket({.name = "exact", .conflict = "consistent"}).ok());
   const auto lengthen = [](const Values& values) { return (values.empty() ? "" : values.front()) + 'x'; };
   const auto contend = [&] {
-    return store_.modify("k", lengthen, {.bucket = "exact", .timeout = kSlowMachine, .attempts = 10'000})
-        .status();
+    return store_.modify("k", lengthen, {.bucket = "exact", .timeout = kSlowMachine}).status();
   };
 
   std::vector<std::future<Status>> outcomes(kContenders);

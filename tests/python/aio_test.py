@@ -74,7 +74,7 @@ class OnPeer(TestCase, unittest.IsolatedAsyncioTestCase):
             for key, read in zip("ab", await asyncio.gather(tx.get("a"), tx.get("b"))):
                 tx.put(key, await append(read.values))
 
-        await asyncio.gather(*(self.db.modify("a", append, attempts=99, **SHOP) for _ in range(20)),
+        await asyncio.gather(*(self.db.modify("a", append, **SHOP) for _ in range(20)),
                              *(self.db.transact(append_to_both, **SHOP) for _ in range(4)))
         self.assertEqual([await self.values(key) for key in "ab"], [[b"x" * 24], [b"x" * 4]])
 

@@ -91,12 +91,12 @@ class Conditions:
                 self.peer.put("k", b"%d" % len(seen), **IN)
             return b"mine"
 
-        for attempts in ({}, {"attempts": 2}):
+        for attempts in (1, 2):
             with self.assertRaises(ringkv.ConditionFailedError) as caught:
-                self.db.modify("k", lose_four_times, timeout=WAIT_S, **attempts, **IN)
+                self.db.modify("k", lose_four_times, attempts=attempts, timeout=WAIT_S, **IN)
             self.assertEqual(caught.exception.revision, self.state("k")[1])
         self.assertEqual(len(seen), 3)
-        receipt = self.db.modify("k", lose_four_times, attempts=2, timeout=WAIT_S, **IN)
+        receipt = self.db.modify("k", lose_four_times, timeout=WAIT_S, **IN)
         self.assertEqual(seen, [[], [b"1"], [b"2"], [b"3"], [b"4"]])
         self.assertEqual(self.state("k"), ([b"mine"], receipt.revision))
         self.assertEqual(self.db.modify("k", lambda _: ringkv.KEEP, **IN).revision, receipt.revision)
@@ -239,7 +239,7 @@ class Races(TestCase):
         def add_one(values):
             return b"%d" % (int(values[0]) + 1 if values else 1)
 
-        revisions = self.race(lambda _, db: [db.modify("n", add_one, attempts=10_000, timeout=WAIT_S, **IN).revision
+        revisions = self.race(lambda _, db: [db.modify("n", add_one, timeout=WAIT_S, **IN).revision
                                              for _ in range(20)])
         read = self.stores[0].get("n", **IN)
         self.assertEqual((read.values, read.revision), ([b"100"], max(map(max, revisions))))

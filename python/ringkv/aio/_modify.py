@@ -34,7 +34,7 @@ async def _turn(name: object, patience: float) -> AsyncIterator[None]:
             del _last_in_line[name]
 
 
-async def modify(store: Requests, key: bytes, function: Modifier, attempts: Attempts, attempts_max: int, *,
+async def modify(store: Requests, key: bytes, function: Modifier, attempts: Attempts, attempts_max: float, *,
                  r: int | None, ttl: Duration | None, **options: Any) -> Receipt:
     async def attempt() -> Receipt | ConditionFailedError:
         """Returns the conflict, so that it differs from an exception of the function."""

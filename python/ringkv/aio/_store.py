@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import math
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
@@ -57,10 +58,11 @@ class Store(Requests, Addresses):
 
     async def modify(self, key: Key, function: Modifier, *, bucket: str | None = None, r: int | None = None,
                      w: int | None = None, durability: Durability | None = None, primary: bool = False,
-                     ttl: Duration | None = None, attempts: int = 1, scope: Scope | None = None,
+                     ttl: Duration | None = None, attempts: int | None = None, scope: Scope | None = None,
                      timeout: Duration | None = None) -> Receipt:
         """The function may be a coroutine function."""
-        return await modify(self, key_of(key), function, Attempts(timeout), signed_of("attempts", attempts), r=r,
+        attempts_max = math.inf if attempts is None else signed_of("attempts", attempts)
+        return await modify(self, key_of(key), function, Attempts(timeout), attempts_max, r=r,
                             ttl=ttl, bucket=bucket, w=w, durability=durability, primary=primary, scope=scope)
 
     async def transact(self, function: Callable[[Transaction], Awaitable[T]], *, bucket: str | None = None,

@@ -156,7 +156,7 @@ TEST_F(Modify, ReadsAgainAfterAFalseCondition) {
   const ClientReply newer{.body = GetResult{.values = {"c", "d"}, .context = Context("newer")}};
   ScriptedStore store(Replies{read_, {.status = condition_failed("changed", 8)}, newer, written_});
 
-  EXPECT_TRUE(store.modify("k", join_, {.attempts = 5}).ok());
+  EXPECT_TRUE(store.modify("k", join_).ok());
 
   EXPECT_EQ(calls_, 2);
   EXPECT_EQ(payload_of(store.request<ClientPut>(3).change), "cd");
