@@ -318,16 +318,21 @@ class Damage(unittest.TestCase):
                 record = local(n2, "n1", f"k{i}")
                 self.assertEqual(base64.b64decode(record["versions"][0]["value_b64"]).decode(), f"v{i}" * 50)
 
-    def test_a_strict_scrub_or_repair_fails_without_a_member(self):
+    def test_work_on_all_members_fails_without_one(self):
         with Cluster(3) as cluster:
             n1 = cluster["n1"]
-            for verb in ("scrub", "repair"):
-                self.assertEqual(n1.kvctl(verb, "--strict", timeout=120).returncode, DONE)
+            verbs = ("scrub", "repair", "purge", "compact")
+            for verb in verbs:
+                self.assertEqual(n1.kvctl(verb, timeout=120).returncode, DONE, verb)
             cluster["n3"].end()
             wait_until(lambda: not is_up(cluster, "n3"), "n3 to be down")
-            for verb in ("scrub", "repair"):
-                self.assertEqual(n1.kvctl(verb, timeout=120).returncode, DONE)
-                self.assertEqual(n1.kvctl(verb, "--strict", timeout=120).returncode, FAILED)
+            for verb in verbs:
+                answer = n1.kvctl(verb, timeout=120)
+                self.assertEqual(answer.returncode, FAILED, verb)
+                self.assertRegex(answer.stderr, rb"not done on 1 member.*--no-strict")
+                self.assertEqual(n1.kvctl(verb, "--strict", timeout=120).returncode, FAILED, verb)
+                self.assertEqual(n1.kvctl(verb, "--no-strict", timeout=120).returncode, DONE, verb)
+            self.assertEqual(n1.kvctl("compact", "n2", timeout=120).returncode, DONE)
 
     def test_a_scrub_that_meets_a_damaged_file_says_so(self):
         with Node() as node:

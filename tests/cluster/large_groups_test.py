@@ -37,7 +37,7 @@ class LargeGroups(unittest.TestCase):
             self.mail(n1, "del", key_of(7))
             self.fill(n1, [10_000])
             for node in (n1, n2):
-                self.assertEqual(node.kvctl("repair").returncode, DONE)
+                self.assertEqual(node.kvctl("repair", "--no-strict").returncode, DONE)
                 wait_until(lambda node=node: statistic(n1, node, "tombstones.erased") == 1, "the tombstone to go")
             n3.start()
             cluster.wait_all_up()

@@ -232,6 +232,24 @@ class Secured(KvctlCase):
             self.refused(run("kvbench", *flags), WRONG_USE, "without TLS")
 
 
+class MemberDown(KvctlCase):
+    def test_a_revocation_fails_unless_every_member_confirms_it(self):
+        with Cluster(3, tls=True) as cluster:
+            n1 = cluster["n1"]
+            for name in ("first", "second"):
+                self.done(n1.kvctl("token", "create", name, "--role", "read"))
+            join_token_id = self.done(n1.kvctl("join-token", "create")).split(".")[2]
+            cluster["n3"].end()
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+
+            for words in (("token", "revoke", "first"), ("join-token", "revoke", join_token_id)):
+                answer = n1.kvctl(*words)
+                self.assertEqual(answer.returncode, FAILED, answer.stderr)
+                self.assertRegex(answer.stderr, rb"(?s)is revoked.*no confirmation from n3.*--no-strict")
+            self.done(n1.kvctl("token", "revoke", "second", "--no-strict"))
+            self.assertNotRegex(self.done(n1.kvctl("token", "list")), "first|second")
+
+
 class Steps(KvctlCase):
     def test_a_node_goes_from_plain_to_required_and_rotates_its_ca(self):
         node = self.enterContext(Node())

@@ -57,6 +57,16 @@ std::string document_of(const Session& session, const OfAll& all, bool in_full, 
   return in_full || !is_large_cluster(members) ? to_text(all) : summary_text(all);
 }
 
+// Like finish(), for work that is done only if every member has done its part.
+template <class Report>
+int finish_work(const Asked<Report>& asked, const std::string& document, bool strict) {
+  const int code = finish(asked, document);
+  if (code != kDone || asked.unanswered.empty()) return code;
+  return end_incomplete("the work is not done on " + counted(asked.unanswered.size(), "member") +
+                            ", so repeat the command later",
+                        strict);
+}
+
 int run_hints(Session& session, const HintsVerb& verb) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
@@ -129,15 +139,16 @@ int run_repair(Session& session, const RepairVerb& verb) {
       progress);
   if (verb.partition) leave_out_strangers(asked);
   const RepairOfAll all = together(asked);
-  const int code =
-      finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all, verb.accept_loss));
+  const int code = finish_work(
+      asked, session.target().json ? to_json(all) + '\n' : to_text(all, verb.accept_loss), verb.strict);
   std::vector<std::string> problems = together(Asked<RepairReport>{asked.answers, {}}).sum.problems;
   if (is_large_cluster(status->members.size())) problems = first_lines(std::move(problems), "--json");
   for (const std::string& problem : problems) complain(problem);
   const auto partial = [](const auto& answer) { return answer.report.partial; };
   const bool is_partial = std::any_of(asked.answers.begin(), asked.answers.end(), partial);
-  if (is_partial && (verb.accept_loss || verb.strict)) return kFailed;
-  return code == kDone && verb.strict && !asked.unanswered.empty() ? int{kFailed} : code;
+  if (code != kDone || !is_partial) return code;
+  if (verb.accept_loss) return kFailed;
+  return end_incomplete("not all owners could be compared, so repeat the command later", verb.strict);
 }
 
 int run_purge(Session& session, const PurgeVerb& verb) {
@@ -150,7 +161,7 @@ int run_purge(Session& session, const PurgeVerb& verb) {
   PurgeOfAll all = together(asked);
   if (!session.target().json && is_large_cluster(status->members.size()))
     all.sum.blocked_by = first_lines(std::move(all.sum.blocked_by), "--json");
-  return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+  return finish_work(asked, session.target().json ? to_json(all) + '\n' : to_text(all), verb.strict);
 }
 
 int run_compact(Session& session, const CompactVerb& verb) {
@@ -168,7 +179,7 @@ int run_compact(Session& session, const CompactVerb& verb) {
   };
   const auto asked = ask_each(members, purge_and_compact, progress);
   const CompactOfAll all = together(asked);
-  return finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+  return finish_work(asked, session.target().json ? to_json(all) + '\n' : to_text(all), verb.strict);
 }
 
 // Records that don't fit what was written are a failure of their node's disk or memory.
@@ -189,10 +200,10 @@ int run_scrub(Session& session, const ScrubVerb& verb) {
       },
       progress);
   const ScrubOfAll all = together(asked);
-  const int code = finish(asked, session.target().json ? to_json(all) + '\n' : to_text(all));
+  const int code =
+      finish_work(asked, session.target().json ? to_json(all) + '\n' : to_text(all), verb.strict);
   for (const std::string& problem : all.sum.problems) complain(problem);
-  const bool fails = !all.sum.problems.empty() || (verb.strict && !asked.unanswered.empty());
-  return code == kDone && fails ? int{kFailed} : code;
+  return code == kDone && !all.sum.problems.empty() ? int{kFailed} : code;
 }
 
 uint64_t rate_of(const std::string& text) {
@@ -259,7 +270,7 @@ void add_maintenance(CommandLine& line) {
       line.verb("repair",
                 "Compare all replicas now and copy what is missing\n"
                 "Each member compares its data with all other owners and fetches what it lacks.",
-                "kvctl repair --strict --timeout 1h");
+                "kvctl repair --timeout 1h");
   CLI::Option* partition =
       repair
           .add_option("--partition", asked.partition,
@@ -271,8 +282,7 @@ void add_maintenance(CommandLine& line) {
                 "then treat the surviving copies as complete, so that their partitions serve reads again. "
                 "Writes held only by lost nodes are given up. The affected partitions are listed")
       ->excludes(partition);
-  repair.add_flag("--strict", asked.strict,
-                  "Exit with 3 unless every member has answered and compared all its data");
+  add_strict(repair, asked.strict, "a member has not answered, or has not compared all its data");
   line.when_given(repair, [&]() -> Verb {
     (void)line.words(repair);
     asked.timeout = line.take_work_timeout().value_or(kWorkTimeoutDefault);
@@ -285,20 +295,25 @@ void add_maintenance(CommandLine& line) {
                 "Every member reads and checks all its data now. A member that has lost records "
                 "reopens its store and fetches them from the other owners. Without --timeout, the "
                 "scrub goes on for as long as it makes progress. It ends when kvctl does.",
-                "kvctl scrub --strict");
-  scrub.add_flag("--strict")->description("Exit with 3 unless every member has answered");
+                "kvctl scrub");
+  auto& scrubbing = line.keep<ScrubVerb>();
+  add_strict(scrub, scrubbing.strict, "a member has not answered");
   line.when_given(scrub, [&]() -> Verb {
     (void)line.words(scrub);
-    return {&run_scrub, ScrubVerb{line.take_work_timeout(), scrub.count("--strict") > 0}};
+    scrubbing.timeout = line.take_work_timeout();
+    return {&run_scrub, scrubbing};
   });
 
   CLI::App& purge = line.verb("purge",
                               "Remove tombstones and expired values that are no longer needed\n"
                               "This runs on every member now. To free the disk space too, use kvctl compact.",
                               "kvctl purge --json");
+  auto& purging = line.keep<PurgeVerb>();
+  add_strict(purge, purging.strict, "a member has not answered");
   line.when_given(purge, [&]() -> Verb {
     (void)line.words(purge);
-    return {&run_purge, PurgeVerb{line.take_work_timeout().value_or(kWorkTimeoutDefault)}};
+    purging.timeout = line.take_work_timeout().value_or(kWorkTimeoutDefault);
+    return {&run_purge, purging};
   });
 
   CLI::App& compact =
@@ -308,10 +323,13 @@ void add_maintenance(CommandLine& line) {
                 "themselves once a tenth of their data is gone.",
                 "kvctl compact --timeout 1h");
   add_words(compact, {{"NODE", "Compact only this member", true}});
+  auto& compacting = line.keep<CompactVerb>();
+  add_strict(compact, compacting.strict, "a member has not answered, or lacks the room for a rewrite");
   line.when_given(compact, [&]() -> Verb {
     const std::vector<std::string> typed = line.words(compact);
-    return {&run_compact, CompactVerb{typed.empty() ? "" : typed[0],
-                                      line.take_work_timeout().value_or(kWorkTimeoutDefault)}};
+    compacting.node = typed.empty() ? "" : typed[0];
+    compacting.timeout = line.take_work_timeout().value_or(kWorkTimeoutDefault);
+    return {&run_compact, compacting};
   });
 }
 

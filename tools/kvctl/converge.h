@@ -29,21 +29,23 @@ struct RepairVerb {
   std::optional<uint32_t> partition;  // nothing: all
   bool accept_loss = false;
   std::chrono::milliseconds timeout{0};
-  bool strict = false;
+  bool strict = true;
 };
 
 struct PurgeVerb {
   std::chrono::milliseconds timeout{0};
+  bool strict = true;
 };
 
 struct CompactVerb {
   std::string node;  // empty: all members
   std::chrono::milliseconds timeout{0};
+  bool strict = true;
 };
 
 struct ScrubVerb {
   std::optional<std::chrono::milliseconds> timeout = {};
-  bool strict = false;
+  bool strict = true;
 };
 
 struct TasksVerb {

@@ -27,6 +27,7 @@ struct CreateTokenVerb {
 
 struct RevokeTokenVerb {
   std::string name;
+  bool strict = true;
 };
 
 struct CreateJoinTokenVerb {
@@ -35,6 +36,7 @@ struct CreateJoinTokenVerb {
 
 struct RevokeJoinTokenVerb {
   uint64_t id = 0;
+  bool strict = true;
 };
 
 struct RequireTlsVerb {
@@ -60,16 +62,15 @@ int print_tls_step(const Session& session, const Result<TlsStatus>& status, cons
   return exit_code;
 }
 
-int print_revocation(const Session& session, const Result<Revocation>& revocation,
-                     const std::string& subject) {
+int print_revocation(const Session& session, const Result<Revocation>& revocation, const std::string& subject,
+                     bool strict) {
   if (!revocation.ok()) return fail(revocation.status());
   if (session.target().json) line_out(to_json(*revocation));
   complain(subject + " is revoked");
-  if (!revocation->unconfirmed.empty()) {
-    complain("warning: no confirmation from " + listed(revocation->unconfirmed) +
-             "; a member that is cut off accepts the token until it is in contact with the others again");
-  }
-  return kDone;
+  if (revocation->unconfirmed.empty()) return kDone;
+  complain("warning: no confirmation from " + listed(revocation->unconfirmed) +
+           "; a member that is cut off accepts the token until it is in contact with the others again");
+  return end_incomplete("the revocation needs no repeat, but stop or reconnect each such member", strict);
 }
 
 // Nobody has the token's secret, so it would only block its name.
@@ -148,8 +149,8 @@ int run_create_token(Session& session, const CreateTokenVerb& verb) {
 int run_list_tokens(Session& session) { return print_security_report(session, session.admin().tokens()); }
 
 int run_revoke_token(Session& session, const RevokeTokenVerb& verb) {
-  return print_revocation(session, session.admin().revoke_token(verb.name),
-                          "token " + display_key(verb.name));
+  return print_revocation(session, session.admin().revoke_token(verb.name), "token " + display_key(verb.name),
+                          verb.strict);
 }
 
 int run_whoami(Session& session) { return print_security_report(session, session.admin().whoami()); }
@@ -169,7 +170,8 @@ int run_list_join_tokens(Session& session) {
 }
 
 int run_revoke_join_token(Session& session, const RevokeJoinTokenVerb& verb) {
-  return print_revocation(session, session.admin().revoke_join_token(verb.id), "join token " + hex(verb.id));
+  return print_revocation(session, session.admin().revoke_join_token(verb.id), "join token " + hex(verb.id),
+                          verb.strict);
 }
 
 int run_tls_status(Session& session) { return print_security_report(session, session.admin().tls_status()); }
@@ -268,17 +270,19 @@ void add_tokens(CommandLine& line) {
   line.stands_for(line.verb(token, "list", "List the API tokens, without their secrets", "kvctl token list"),
                   {&run_list_tokens});
 
-  CLI::App& revoke =
-      line.verb(token, "revoke",
-                "Revoke an API token, and end its connections\n"
-                "The command names the members that have not confirmed it. Such a member accepts the "
-                "token until it is in contact with the others again.",
-                "kvctl token revoke shop");
+  CLI::App& revoke = line.verb(token, "revoke",
+                               "Revoke an API token, and end its connections\n"
+                               "The command names the members that have not confirmed it, and then exits "
+                               "with 3. Such a member accepts the "
+                               "token until it is in contact with the others again.",
+                               "kvctl token revoke shop");
   add_words(revoke, {{"NAME", "The token's name"}});
+  auto& revoking = line.keep<RevokeTokenVerb>();
+  add_strict(revoke, revoking.strict, "a member has not confirmed the revocation");
   line.when_given(revoke, [&]() -> Verb {
     const std::string name = line.words(revoke)[0];
     refuse_typed_secret("NAME", name, "token list");
-    return {&run_revoke_token, RevokeTokenVerb{name}};
+    return {&run_revoke_token, RevokeTokenVerb{name, revoking.strict}};
   });
 }
 
@@ -309,12 +313,14 @@ void add_join_tokens(CommandLine& line) {
                                "Nodes that have joined with it stay members.",
                                "kvctl join-token revoke 3f9a1c0b7d2e4a65");
   add_words(revoke, {{"ID", "The token's id, as `kvctl join-token list` shows it"}});
+  auto& revoking = line.keep<RevokeJoinTokenVerb>();
+  add_strict(revoke, revoking.strict, "a member has not confirmed the revocation");
   line.when_given(revoke, [&]() -> Verb {
     const std::string typed = line.words(revoke)[0];
     refuse_typed_secret("ID", typed, "join-token list");
     const std::optional<uint64_t> id = from_hex(lower_case(without_blanks(typed)));
     if (!id) throw CLI::ValidationError("ID", "an id has 16 hex digits; see `kvctl join-token list`");
-    return {&run_revoke_join_token, RevokeJoinTokenVerb{*id}};
+    return {&run_revoke_join_token, RevokeJoinTokenVerb{*id, revoking.strict}};
   });
 }
 

@@ -50,6 +50,12 @@ int fail(const Status& status) {
   return exit_code_of(status);
 }
 
+int end_incomplete(const std::string& shortfall, bool strict) {
+  if (!strict) return kDone;
+  complain(shortfall + "; with --no-strict, the exit code is 0 in this case");
+  return kFailed;
+}
+
 bool may_serve_later(const Status& not_connected) {
   return not_connected.code() == StatusCode::kUnavailable || not_connected.code() == StatusCode::kOutOfSpace;
 }

@@ -32,6 +32,10 @@ void complain(const std::string& message);
 // Complains and returns the exit code. An unknown outcome comes with how to learn it.
 int fail(const Status& status);
 
+// Returns the exit code of a verb that has not reached every member. If `strict`, it complains of
+// `shortfall`, and names --no-strict.
+int end_incomplete(const std::string& shortfall, bool strict);
+
 // Returns true if connecting has failed because the nodes are down or their disks are full.
 bool may_serve_later(const Status& not_connected);
 

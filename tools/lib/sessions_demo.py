@@ -103,7 +103,7 @@ def upgrade(cluster: Cluster, programs: Programs) -> None:
     for member in cluster.members():
         cluster.change("stop", member)
         cluster.change("start", member)
-    cluster.kvctl("purge")  # It waits until the nodes have queued the older release's entries.
+    cluster.kvctl("purge", "--no-strict")  # It waits until the nodes have queued the older release's entries.
 
 
 def measure_expiry(sessions: Sessions, programs: Programs) -> tuple[Finding, float, float]:

@@ -131,4 +131,13 @@ void add_whoami(CommandLine& line);
 void add_faults(CommandLine& line);
 void add_ring_force(CommandLine& line, CLI::App& ring);
 
+// Adds --strict, which is the default, and --no-strict. `shortfall` completes "Exit with 0 even if".
+inline void add_strict(CLI::App& verb, bool& strict, const std::string& shortfall) {
+  CLI::Option* lenient = verb.add_flag_callback(
+      "--no-strict", [&strict] { strict = false; }, "Exit with 0 even if " + shortfall);
+  verb.add_flag_callback(
+          "--strict", [&strict] { strict = true; }, "Exit with 3 in that case. This is the default")
+      ->excludes(lenient);
+}
+
 }  // namespace ringkv::tools
