@@ -2,9 +2,10 @@
 import json
 import os
 import signal
+import subprocess
 import unittest
 
-from processes import (DONE, FAILED, LONG, NOT_FOUND, WRONG_USE, Cluster, Node, cut_off, heal, statistic,
+from processes import (BIN, DONE, FAILED, LONG, NOT_FOUND, WRONG_USE, Cluster, Node, cut_off, heal, statistic,
                        wait_converged, wait_until)
 from single_node_test import WithNode, b64, line_of
 
@@ -142,6 +143,28 @@ class Dropping(unittest.TestCase):
             n3.end()
             cluster.wait_for({"n1": "up", "n2": "down", "n3": "down"})
             self.assertIn(b"majority", self.ctl(n1, "bucket", "drop", "b", "--yes", code=FAILED).stderr)
+
+
+class Outage(unittest.TestCase):
+    def test_a_delete_by_prefix_repeats_its_scan_for_twice_the_timeout(self):
+        with Cluster(3, flags=("--partitions", "64")) as cluster:
+            n1, n2, n3 = cluster.live()
+            self.assertEqual(n1.kvctl("put", "old", "v", "--w", "3").returncode, DONE)
+            n2.end()
+            n3.end()
+            cluster.wait_for({"n1": "up", "n2": "down", "n3": "down"})
+            words = ("del", "--prefix", "old", "--yes")
+            self.assertEqual(n1.kvctl("--timeout", "500ms", *words).returncode, FAILED)
+
+            with subprocess.Popen([BIN / "kvctl", "--node", n1.address, "--json", "--timeout", "20s", *words],
+                                  stdout=subprocess.PIPE, stderr=subprocess.PIPE) as deleting:
+                with self.assertRaises(subprocess.TimeoutExpired):
+                    deleting.wait(2)
+                n2.start()
+                out, said = deleting.communicate()
+
+            self.assertEqual((deleting.returncode, out), (DONE, b'{"deleted":1}\n'), said)
+            self.assertEqual(n1.kvctl("get", "old").returncode, NOT_FOUND)
 
 
 class DiskSpace(unittest.TestCase):

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
+#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -37,7 +39,8 @@ int count_matches(Session& session, const DeletePrefixVerb& verb) {
   const auto give_up_at = std::chrono::steady_clock::now() + kCountingPatience;
   uint64_t keys = 0;
   do {
-    const Result<ScanPage> page = session.store().scan(options);
+    const Result<ScanPage> page =
+        with_retries(RetryRule::for_timeout(options.timeout), [&] { return session.store().scan(options); });
     if (!page.ok()) return fail(page.status());
     keys += page->entries.size();
     options.after = page->after;
@@ -46,6 +49,31 @@ int count_matches(Session& session, const DeletePrefixVerb& verb) {
            std::string(options.after.empty() ? "" : "at least ") + counted(keys, "key") +
            " with the prefix " + display_key(verb.prefix));
   return kConditionNotMet;
+}
+
+// remove_prefix() repeats its deletes, but ends at the first scan that fails. This function resumes it. The
+// patience counts from the last finished page, so a delete that has used it up is not repeated again.
+Status remove_prefix_patiently(Store& store, const std::string& prefix, const RemoveOptions& options,
+                               RemoveProgress& done, Progress& progress) {
+  using Clock = std::chrono::steady_clock;
+  const RetryRule rule = RetryRule::for_timeout(options.timeout);
+  Clock::time_point progressed_at = Clock::now();
+  while (true) {
+    const uint64_t removed_before = done.removed;
+    const auto on_progress = [&](const RemoveProgress& now) {
+      done = {removed_before + now.removed, now.share_done, now.after};
+      progressed_at = Clock::now();
+      progress.update(counted(done.removed, "key"),
+                      now.share_done > 0 ? std::optional(now.share_done) : std::nullopt);
+      return true;
+    };
+    Status status = remove_prefix(store, prefix, {options, done.after, on_progress}).status();
+    const auto stalled_for = std::chrono::duration_cast<RetryRule::Span>(Clock::now() - progressed_at);
+    const bool is_overloaded = status.code() == StatusCode::kOverloaded;
+    const RetryRule::Span patience = is_overloaded ? rule.overload_patience : rule.patience;
+    if (!is_temporary(status) || stalled_for >= patience) return status;
+    std::this_thread::sleep_for(rule.pause_after(stalled_for));
+  }
 }
 
 int report_deleted(const Session& session, uint64_t keys) {
@@ -83,14 +111,7 @@ int run_delete_prefix(Session& session, const DeletePrefixVerb& verb) {
   if (Status status = warn_of_hints(session, "this may miss keys"); !status.ok()) return fail(status);
   Progress progress("deleted");
   RemoveProgress last{.after = verb.after};
-  const auto on_progress = [&](const RemoveProgress& now) {
-    last = now;
-    progress.update(counted(now.removed, "key"),
-                    now.share_done > 0 ? std::optional(now.share_done) : std::nullopt);
-    return true;
-  };
-  const Status status =
-      remove_prefix(session.store(), verb.prefix, {*options, verb.after, on_progress}).status();
+  const Status status = remove_prefix_patiently(session.store(), verb.prefix, *options, last, progress);
   progress.clear();
   if (status.ok()) return report_deleted(session, last.removed);
   const std::string resume = last.after.empty() ? "" : " with --after " + base64(last.after);
