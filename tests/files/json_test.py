@@ -106,14 +106,26 @@ class Layouts(FileCase):
 
 class OtherFields(FileCase):
     def test_what_the_first_release_loaded_loads_the_same_with_a_warning(self):
-        for extra in ({"type": "hash"}, {"type": "set"}, {"ttl": "never"}, {"ttl": -1}, {"ttl": 0},
-                      {"hash": "00ff", "bucket": "unknown"}, {"expires_at_ms": "soon"}, {"key": "other"},
+        for extra in ({"type": "hash"}, {"type": "set"}, {"hash": "00ff", "bucket": "unknown"}, {"key": "other"},
                       {"value": "other"}, {"VALUE_B64": "!"}, {"fields_b64": {"YQ==": "YQ=="}, "type": "hash"},
                       {"gone": True}, {"create_revision": 1, "mod_revision": 1}):
             with self.subTest(extra):
                 self.load("a.jsonl", json_lines({"key_b64": b64("k"), "value_b64": b64("v"), **extra}))
                 self.assertEqual(self.dumped(), [{"key": "k", "value": "v"}])
                 self.assert_said(*(f"warning: the field '{name}' is ignored" for name in extra))
+
+    def test_a_row_with_an_unreadable_expiry_is_refused(self):
+        for name, expiry in (("ttl", "PT1H"), ("ttl", -1), ("ttl", 0), ("expires_at_ms", "soon"),
+                             ("expires_at_ms", 1.5), ("expires_at_ms", [1, 2]), ("expires_at_ms", ["soon"])):
+            with self.subTest(name=name, expiry=expiry):
+                content = json_lines({"key": "good", "value": "v"}, {"key": "bad", "value": "v", name: expiry})
+                self.assertEqual(self.load("a.jsonl", content, code=WRONG_USE), {"good": "v"})
+                self.assert_said("line 2: ", f"'{name}' is", "1 stored, 1 refused")
+
+    def test_a_row_with_a_far_expiry_is_stored(self):
+        self.assertEqual(self.load("a.jsonl", json_lines({"key": "k", "value": "v", "expires_at_ms": 1 << 62})),
+                         {"k": "v"})
+        self.assertIn("expires_at_ms", self.dumped()[0])
 
     def test_lines_of_the_first_release_load_under_any_name_and_after_bad_rows(self):
         self.assertEqual(self.load("old.csv", LINES), PAIRS)

@@ -62,10 +62,31 @@ class Loading(FileCase):
     def test_rows_that_replace_earlier_ones_get_a_warning(self):
         content = "customer,order_id,total\nada,1,10\nada,2,20\nbob,3,30\nada,4,40\n"
         for flags in ((), ("--dry-run",)):
-            self.load("orders.csv", content, *flags)
+            self.load("orders.csv", content, "--key-field", "customer", *flags)
             self.assert_said("warning: 2 rows repeat the key of an earlier row (first 'ada' in line 3)", "--key-field")
         self.assertEqual(len(self.load("orders.csv", content, "--key-field", "order_id")), 4)
         self.assertNotIn("warning", self.said)
+
+    def test_a_row_that_repeats_a_guessed_key_is_refused(self):
+        content = "country,name\nde,Ada\nde,Bob\nfr,Cy\n"
+        rejected = self.node.directory / "repeats.csv"
+        self.load("users.csv", content, "--dry-run", code=WRONG_USE)
+        self.assertEqual(self.load("users.csv", content, "--rejected", rejected, code=WRONG_USE),
+                         {"de": "Ada", "fr": "Cy"})
+        self.assert_said("line 3: ", "an earlier row has the key 'de'", "--key-field", "2 stored, 1 refused")
+        self.assertEqual(rejected.read_text(), "country,name\nde,Bob\n")
+        self.assertEqual(self.load("users.csv", content, "--key-field", "1"), {"de": "Bob", "fr": "Cy"})
+        self.assertEqual(self.load("users.csv", content.replace("country", "key")), {"de": "Bob", "fr": "Cy"})
+
+    def test_the_expiry_columns_of_a_table_are_honoured(self):
+        later_ms = int(time.time() * 1000) + 7_200_000
+        self.load("expiry.csv", f"key,value,ttl,expires_at_ms\na,1,2h,\nb,2,,{later_ms}\nc,3,,\nd,4,PT1H,\ne,5,,soon\n",
+                  code=WRONG_USE)
+        self.assert_said("'ttl' isn't a duration", "'expires_at_ms' isn't a whole number")
+        self.assertNotIn("ignored", self.said)
+        times = {line["key"]: line.get("expires_at_ms") for line in self.dumped()}
+        self.assertAlmostEqual(times.pop("a"), later_ms, delta=60_000)
+        self.assertEqual(times, {"b": later_ms, "c": None})
 
     def test_a_stopped_load_is_resumed_at_the_bad_row_in_every_format(self):
         def table(rows):

@@ -1,7 +1,6 @@
 #include "tools/formats/json_entry.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
 #include <vector>
@@ -13,8 +12,6 @@
 
 namespace ringkv::tools {
 namespace {
-
-constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;  // the end of the year 9999
 
 Result<std::string> decoded_field(std::string_view json, const std::string& subject) {
   if (!is_json_string(json)) return invalid_argument(subject + " isn't a string");
@@ -51,23 +48,22 @@ Result<std::vector<std::string>> decoded_list(const JsonField& field, const std:
   return list;
 }
 
-std::optional<uint64_t> expiry_time(std::string_view json) {
-  if (json == "null") return 0;
-  uint64_t time = 0;
-  const auto [end, error] = std::from_chars(json.data(), json.data() + json.size(), time);
-  if (error != std::errc() || end != json.data() + json.size() || time > kExpiryMsMax) return std::nullopt;
-  return time;
+Result<uint64_t> expiry_time(std::string_view json) {
+  return parse_row_expiry_time(json == "null" ? "0" : json);
 }
 
 // Takes one time for all values, or a list with one time for each.
-std::optional<std::vector<uint64_t>> expiry_times(std::string_view json, size_t values) {
-  if (const std::optional<uint64_t> time = expiry_time(json)) return std::vector<uint64_t>(values, *time);
+Result<std::vector<uint64_t>> expiry_times(std::string_view json, size_t values) {
+  const Result<uint64_t> for_all = expiry_time(json);
+  if (for_all.ok()) return std::vector<uint64_t>(values, *for_all);
   const Result<std::vector<std::string_view>> items = json_elements(json);
-  if (!items.ok() || items->size() != values) return std::nullopt;
+  if (!items.ok()) return for_all.status();
+  if (items->size() != values)
+    return invalid_argument("'expires_at_ms' is a list, but doesn't have one time for each sibling");
   std::vector<uint64_t> times;
   for (const std::string_view item : *items) {
-    const std::optional<uint64_t> time = expiry_time(item);
-    if (!time) return std::nullopt;
+    const Result<uint64_t> time = expiry_time(item);
+    if (!time.ok()) return time.status();
     times.push_back(*time);
   }
   return times;
@@ -84,10 +80,10 @@ class EntryParser {
     if (status.ok() && (options_.whole_line || (!is_export && is_record())))
       return LoadEntry{std::move(entry_.key), {row_.text}};
     if (status.ok()) status = is_export ? take_exported_value() : take_values();
+    if (status.ok()) status = take_expiry();
+    if (status.ok()) status = take_ttl();
     if (!status.ok()) return status;
     if (has_null_) remark("a value that is null is stored as the text 'null'");
-    take_expiry();
-    take_ttl();
     remark_on_size();
     remark_on_unused_fields();
     return std::move(entry_);
@@ -230,33 +226,30 @@ class EntryParser {
     return {};
   }
 
-  void take_expiry() {
+  Status take_expiry() {
     const JsonField* field = object_.use({"expires_at_ms"});
-    if (field == nullptr) return;
-    std::optional<std::vector<uint64_t>> times = expiry_times(field->json, entry_.values.size());
-    if (!times) {
-      return remark(
-          "the field 'expires_at_ms' is ignored where it isn't a whole number of milliseconds since "
-          "1970, or a list with one for each sibling");
-    }
+    if (field == nullptr) return {};
+    Result<std::vector<uint64_t>> times = expiry_times(field->json, entry_.values.size());
+    if (!times.ok()) return times.status();
     if (std::any_of(times->begin(), times->end(), [](uint64_t time) { return time != 0; }))
       entry_.expires_at_ms = *std::move(times);
+    return {};
   }
 
-  void take_ttl() {
+  Status take_ttl() {
     const JsonField* field = object_.use({"ttl"});
-    if (field == nullptr || field->json == "null") return;
-    if (!entry_.expires_at_ms.empty()) return remark("the field 'ttl' is ignored beside expires_at_ms");
-    const std::string text = json_content(field->json);
-    const bool has_unit = text.find_first_not_of("0123456789.") != std::string::npos;
-    const Result<std::chrono::milliseconds> ttl = parse_duration(has_unit ? text : text + "s");
-    if (!ttl.ok() || ttl->count() == 0 || *ttl > kLoadTtlMax) {
-      return remark(
-          "the field 'ttl' is ignored where it isn't a duration from 1ms to 100 years, such as "
-          "\"90s\" or \"7d\"");
+    if (field == nullptr || field->json == "null") return {};
+    if (!entry_.expires_at_ms.empty()) {
+      remark("the field 'ttl' is ignored beside expires_at_ms");
+      return {};
     }
-    if (!has_unit) remark("a 'ttl' without a unit is taken as seconds");
+    const std::string text = json_content(field->json);
+    const Result<std::chrono::milliseconds> ttl = parse_row_ttl(text);
+    if (!ttl.ok()) return ttl.status();
+    if (text.find_first_not_of("0123456789.") == std::string::npos)
+      remark("a 'ttl' without a unit is taken as seconds");
     entry_.ttl = *ttl;
+    return {};
   }
 
   // An import may be larger than an update can make a key. Beyond the import's limits, the row is refused.

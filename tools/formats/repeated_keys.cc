@@ -26,6 +26,11 @@ void RepeatedKeys::add(const std::string& key, const LineRange& lines) {
   (first_keys_.size() < kFirstKeysMax ? first_keys_ : recent_keys_).insert(hash);
 }
 
+bool RepeatedKeys::contains(const std::string& key) const {
+  const size_t hash = std::hash<std::string>()(key);
+  return first_keys_.contains(hash) || recent_keys_.contains(hash);
+}
+
 std::string RepeatedKeys::warning() const {
   if (repeats_ == 0) return "";
   return (has_forgotten_ ? "at least " : "") + counted(repeats_, "row") +

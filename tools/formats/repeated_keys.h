@@ -14,6 +14,7 @@ namespace ringkv::tools {
 class RepeatedKeys {
  public:
   void add(const std::string& key, const LineRange& lines);
+  bool contains(const std::string& key) const;
 
   // Empty if no repeated key was noticed.
   std::string warning() const;

@@ -1,8 +1,10 @@
 #include "tools/formats/row.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "ringkv/text.h"
+#include "ringkv/units.h"
 #include "tools/common/units.h"
 
 namespace ringkv::tools {
@@ -10,8 +12,27 @@ namespace {
 
 constexpr size_t kRemarksMax = 20;
 constexpr uint64_t kPlacesOfRemarkMax = 3;
+constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;  // the end of the year 9999
 
 }  // namespace
+
+Result<std::chrono::milliseconds> parse_row_ttl(const std::string& text) {
+  const bool has_unit = text.find_first_not_of("0123456789.") != std::string::npos;
+  Result<std::chrono::milliseconds> ttl = parse_duration(has_unit ? text : text + "s");
+  if (ttl.ok() && ttl->count() > 0 && *ttl <= kLoadTtlMax) return ttl;
+  return invalid_argument(
+      "'ttl' isn't a duration from 1ms to 100 years, such as \"90s\" or \"7d\"; correct it, or remove it to "
+      "load the row without it");
+}
+
+Result<uint64_t> parse_row_expiry_time(std::string_view text) {
+  uint64_t time = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), time);
+  if (error == std::errc() && end == text.data() + text.size()) return std::min(time, kExpiryMsMax);
+  return invalid_argument(
+      "'expires_at_ms' isn't a whole number of milliseconds since 1970; correct it, or remove it to load the "
+      "row without it");
+}
 
 Status check_entry(const LoadEntry& entry) {
   if (entry.key.empty()) return invalid_argument("the key is empty");

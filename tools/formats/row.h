@@ -26,6 +26,11 @@ struct LoadEntry {
   std::optional<std::chrono::milliseconds> ttl = {};  // only without expires_at_ms
 };
 
+// These two read the text of a field or cell. A ttl without a unit is in seconds. An expiry time after the
+// year 9999 becomes the end of that year.
+Result<std::chrono::milliseconds> parse_row_ttl(const std::string& text);
+Result<uint64_t> parse_row_expiry_time(std::string_view text);
+
 // Checks the limits of keys, values and imports, so that a bad row is found without a cluster.
 Status check_entry(const LoadEntry& entry);
 
@@ -85,6 +90,9 @@ class RowReader {
 
   // How the file is read, such as "CSV with the delimiter ';'; line 1 is the header; …".
   virtual std::string description() const = 0;
+
+  // True if neither the file nor the user has said which column is the key.
+  virtual bool has_guessed_key() const { return false; }
 
   // The text that a file of rejected rows must begin with to be loaded like this one.
   virtual std::string heading() const { return ""; }

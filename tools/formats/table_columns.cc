@@ -48,9 +48,15 @@ Result<TableColumns> TableColumns::choose(const TableStart& start, const ReadOpt
   const size_t first = columns.used_.front();
   const size_t second = columns.used_[std::min<size_t>(1, columns.used_.size() - 1)];
   columns.value_ = *value;
+  columns.is_key_guessed_ = !key->has_value();
   columns.key_ = key->value_or(columns.value_ == first ? second : first);
   if (!columns.value_ && columns.used_.size() == 2) columns.value_ = columns.key_ == first ? second : first;
   if (Status status = columns.value_ ? Status() : columns.check_names_differ(); !status.ok()) return status;
+  // With --value-field, the user has chosen among the columns.
+  if (columns.value_ && options.value_field.empty()) {
+    columns.ttl_ = columns.other_column_named("ttl");
+    columns.expires_at_ = columns.other_column_named("expires_at_ms");
+  }
   return columns;
 }
 
@@ -85,6 +91,27 @@ Result<std::optional<size_t>> TableColumns::find(const std::string& field, const
   return invalid_argument("it has no column " + display_key(field) + "; its columns are " + labels(used_));
 }
 
+std::optional<size_t> TableColumns::other_column_named(const char* name) const {
+  for (const size_t column : used_) {
+    if (column != key_ && column != value_ && column_keyword(names_[column]) == column_keyword(name))
+      return column;
+  }
+  return std::nullopt;
+}
+
+// An empty cell means no expiry. As in JSON, an expiry time wins over a ttl.
+Status TableColumns::take_expiry(const std::vector<std::string>& cells, LoadEntry& entry) const {
+  if (expires_at_ && !cells[*expires_at_].empty()) {
+    const Result<uint64_t> time = parse_row_expiry_time(cells[*expires_at_]);
+    if (!time.ok()) return time.status();
+    if (*time != 0) entry.expires_at_ms = {*time};
+  }
+  if (!ttl_ || cells[*ttl_].empty() || !entry.expires_at_ms.empty()) return {};
+  const Result<std::chrono::milliseconds> ttl = parse_row_ttl(cells[*ttl_]);
+  if (ttl.ok()) entry.ttl = *ttl;
+  return ttl.status();
+}
+
 Status TableColumns::check_names_differ() const {
   std::set<std::string> seen;
   for (size_t column = 0; column < width(); ++column) {
@@ -105,6 +132,7 @@ Result<LoadEntry> TableColumns::entry_of(std::vector<std::string> cells) const {
                             (cells.size() > width() ? "; a cell with a delimiter in it needs quotes" : ""));
   }
   LoadEntry entry{cells[key_], {""}};
+  if (Status status = take_expiry(cells, entry); !status.ok()) return status;
   std::string& value = entry.values.front();
   for (size_t column = 0; column < cells.size(); ++column) {
     const bool is_used = std::binary_search(used_.begin(), used_.end(), column);
@@ -141,7 +169,8 @@ std::string TableColumns::ignored() const {
   if (!value_) return "";
   std::vector<size_t> columns = used_;
   std::erase(columns, key_);
-  std::erase(columns, *value_);
+  std::erase_if(
+      columns, [this](size_t column) { return column == value_ || column == ttl_ || column == expires_at_; });
   return labels(columns);
 }
 

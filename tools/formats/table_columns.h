@@ -23,24 +23,30 @@ class TableColumns {
   bool may_pad(size_t cells) const { return !value_ && cells >= 2 && cells > key_ && cells <= used_.back(); }
 
   size_t width() const { return names_.size(); }
+  bool is_key_guessed() const { return is_key_guessed_; }
 
   // "the key is column 'id', and the value is column 'name'"
   std::string description() const;
 
-  // The columns that are neither the key nor part of the value, such as "'ttl', 'note'". It may be empty.
+  // The columns that are not the key, the value or the expiry, such as "'id', 'note'". It may be empty.
   std::string ignored() const;
 
  private:
   void find_used(const TableStart& start);
   Result<std::optional<size_t>> find(const std::string& field, const char* usual_name) const;
+  std::optional<size_t> other_column_named(const char* name) const;
   Status check_names_differ() const;
+  Status take_expiry(const std::vector<std::string>& cells, LoadEntry& entry) const;
   std::string label(size_t column) const;
   std::string labels(const std::vector<size_t>& columns) const;
 
   std::vector<std::string> names_;  // one for each cell of a row; empty where the file gives none
   std::vector<size_t> used_;  // Spreadsheets add empty columns without names, which are not in this list.
   size_t key_ = 0;
+  bool is_key_guessed_ = false;
   std::optional<size_t> value_;  // Without it, the value is the whole row as a JSON object.
+  std::optional<size_t> ttl_;
+  std::optional<size_t> expires_at_;
 };
 
 }  // namespace ringkv::tools

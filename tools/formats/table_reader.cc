@@ -121,6 +121,8 @@ class TableReader final : public RowReader {
     return text + "; " + columns_.description();
   }
 
+  bool has_guessed_key() const override { return columns_.is_key_guessed(); }
+
   std::string heading() const override {
     return start_.has_header ? start_.rows.front().row.text + '\n' : "";
   }

@@ -33,6 +33,13 @@ uint64_t checksum_of_flags(const LoadVerb& verb) {
   return std::hash<std::string>()(flags);
 }
 
+Status repeat_of_guessed_key(const std::string& key) {
+  return invalid_argument(
+      "an earlier row has the key " + display_key(key) +
+      " too, and the key's column is only a guess; name a unique column with --key-field, "
+      "or name this one to let the last row of each key win");
+}
+
 void drop_expired_values(LoadEntry& entry, uint64_t now_ms) {
   for (size_t i = entry.expires_at_ms.size(); i-- > 0;) {
     if (entry.expires_at_ms[i] == 0 || entry.expires_at_ms[i] > now_ms) continue;
@@ -92,6 +99,8 @@ void LoadInput::apply_flags(FileRow& row) {
   if (!entry.key.empty()) entry.key.insert(0, verb_.key_prefix);
   if (!entry.ttl && entry.expires_at_ms.empty()) entry.ttl = verb_.ttl;
   row.fault = check_entry(entry);
+  if (row.fault.ok() && rows_.reader->has_guessed_key() && repeated_keys_.contains(entry.key))
+    row.fault = repeat_of_guessed_key(entry.key);
   if (!row.fault.ok()) return row.entry.reset();
   tell_waiting();
   has_good_row_ = true;
