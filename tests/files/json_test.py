@@ -137,6 +137,22 @@ class OtherFields(FileCase):
         self.assertEqual(self.said.count("warning"), 1)
         self.assert_said("(line 1, line 2, line 3 and 47 more)")
 
+    def test_an_expired_row_removes_only_the_value_of_an_earlier_row(self):
+        expired = {"value": "temporary", "expires_at_ms": 5}
+        content = json_lines({"key": "gone", "value": "permanent"}, {"key": "gone", **expired},
+                             {"key": "gone", "type": "set", "members": ["a"], "expires_at_ms": 5},
+                             {"key": "back", "value": "1"}, {"key": "back", **expired}, {"key": "back", "value": "2"},
+                             {"key": "kept", **expired}).encode()
+        for conflict in ("siblings", "lww", "consistent"):
+            with self.subTest(conflict):
+                self.new_bucket("--conflict", conflict)
+                self.kvctl("put", "kept", "v")
+                self.kvctl("load", "-", "--dry-run", stdin=content)
+                self.assert_said("3 would be stored, 0 refused, 4 skipped")
+                self.kvctl("load", "-", stdin=content)
+                self.assert_said("3 stored, 0 refused, 4 skipped", "(first 'gone' in line 2)")
+                self.assertEqual(self.stored(), {"back": "2", "kept": "v"})
+
     def test_expiry_is_honoured(self):
         start_ms = int(time.time() * 1000)
         later_ms = start_ms + 9_000_000

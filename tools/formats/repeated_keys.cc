@@ -13,6 +13,11 @@ constexpr size_t kRecentKeysMax = 100'000;
 
 }  // namespace
 
+bool RepeatedKeys::may_contain(const std::string& key) const {
+  const size_t hash = std::hash<std::string>()(key);
+  return has_forgotten_ || first_keys_.contains(hash) || recent_keys_.contains(hash);
+}
+
 void RepeatedKeys::add(const std::string& key, const LineRange& lines) {
   const size_t hash = std::hash<std::string>()(key);
   if (first_keys_.contains(hash) || recent_keys_.contains(hash)) {

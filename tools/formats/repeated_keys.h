@@ -16,6 +16,9 @@ class RepeatedKeys {
   void add(const std::string& key, const LineRange& lines);
   bool contains(const std::string& key) const;
 
+  // False only if the key certainly was not added.
+  bool may_contain(const std::string& key) const;
+
   // Empty if no repeated key was noticed.
   std::string warning() const;
 

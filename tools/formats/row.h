@@ -19,7 +19,7 @@ inline constexpr std::chrono::milliseconds kLoadTtlMax = std::chrono::hours(100 
 
 struct LoadEntry {
   std::string key;
-  std::vector<std::string> values;  // of a string: at least one; of a hash or set: one empty value
+  std::vector<std::string> values;  // of a hash or set: one empty value; none: the key is to be removed
   ValueType type = ValueType::kString;
   std::vector<ValueEntry> entries = {};               // of a hash or set: at least one, in order of name
   std::vector<uint64_t> expires_at_ms = {};           // empty, or one for each value, where 0 means never

@@ -181,7 +181,7 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
     const std::optional<FileRow>& row = *read;
     if (!row) break;
     if (!row->fault.ok()) input.refuse(row->lines, row->text, row->fault);
-    if (row->entry && entries++ < kEntriesShown) show_entry(*row->entry);
+    if (row->entry && !row->entry->values.empty() && entries++ < kEntriesShown) show_entry(*row->entry);
     input.show_progress();
   }
   if (Status status = input.check_some_row_was_good(); !status.ok()) return status;

@@ -108,7 +108,10 @@ void LoadInput::apply_flags(FileRow& row) {
   if (!entry.values.empty() && index_fit_) index_fit_->add(entry, row.lines);
   if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;
-  row.entry.reset();
+  if (!repeated_keys_.may_contain(entry.key)) return row.entry.reset();
+  // The later row wins although it has expired, so the value of the earlier row must go.
+  repeated_keys_.add(entry.key, row.lines);
+  entry = LoadEntry{entry.key, {}};
 }
 
 Status LoadInput::open_rejected(bool append) {

@@ -30,8 +30,8 @@ class LoadInput {
   // From now on, report() also warns of the rows that the bucket's indexes skip.
   void check_indexes_of(const BucketInfo& bucket);
 
-  // Returns nothing at the end. An entry is within all limits, and has no value that has expired. A row has
-  // its text only with --rejected.
+  // Returns nothing at the end. An entry is within all limits, and has no value that has expired. An entry
+  // without values removes what an earlier row has stored. A row has its text only with --rejected.
   Result<std::optional<FileRow>> next();
 
   // Of the latest row.

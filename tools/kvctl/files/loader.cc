@@ -112,6 +112,7 @@ void Loader::send(Job& job, Store::Callback<PutReceipt> reply) {
         {.bucket = options_.bucket, .w = options_.w, .timeout = options_.timeout}, std::move(reply));
   }
   PutOptions options = options_;
+  if (job.entry.values.empty()) return store_.remove(job.entry.key, options, std::move(reply));
   if (job.next_value > 0 && !job.is_consistent) options.context = Context();
   options.operation_id = job.operation_id;
   options.ttl = ttl_of(job.entry, job.next_value, clock_.now_ms());
@@ -153,8 +154,9 @@ bool Loader::falls_back_to_puts(Job& job, const Status& status) {
 }
 
 void Loader::conclude(const Job& job, const Status& status) {
-  if (status.ok()) {
-    ++stored_;
+  const bool is_removal = job.entry.values.empty();
+  if (status.ok() || (is_removal && status.code() == StatusCode::kNotFound)) {
+    if (!is_removal) ++stored_;
     settle(job.position);
   } else if (is_refusal(status)) {
     refused_(job.position, job.text, refusal_of(job.entry, job.next_value, status));
