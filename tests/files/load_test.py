@@ -10,7 +10,7 @@ import unittest
 import zipfile
 
 from file_cases import FileCase, b64, json_lines
-from processes import BIN, DONE, LONG, WAIT_S, WRONG_USE, Cluster, kvctl
+from processes import BIN, DONE, FAILED, LONG, UNKNOWN, WAIT_S, WRONG_USE, Cluster, kvctl, wait_until
 
 
 def numbered(count):
@@ -137,6 +137,42 @@ class MemberDown(unittest.TestCase):
             self.assertEqual(answer.returncode, DONE, answer.stderr)
             self.assertIn(b"puts with a ttl", answer.stderr)
             self.assertAlmostEqual(json.loads(node.kvctl("dump").stdout)["expires_at_ms"], later_ms, delta=60_000)
+
+
+class QuietPipe(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(Cluster(3, flags=("--partitions", "64")))
+        self.node = self.cluster["n1"]
+
+    def load_a_row_without_a_quorum(self, timeout):
+        """Returns the running load, whose pipe stays open."""
+        load = self.enterContext(subprocess.Popen(
+            [BIN / "kvctl", "--node", self.node.address, "--timeout", timeout, "load", "-", "--format", "jsonl"],
+            stdin=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0))
+        load.stdin.write(json_lines({"key": "first", "value": "v"}).encode())
+        self.wait_for_key("first")
+        for name in ("n2", "n3"):
+            self.cluster[name].end()
+        self.cluster.wait_for({"n1": "up", "n2": "down", "n3": "down"})
+        load.stdin.write(json_lines({"key": "second", "value": "v"}).encode())
+        return load
+
+    def wait_for_key(self, key):
+        wait_until(lambda: self.node.kvctl("get", key).returncode == DONE, f"the key {key}")
+
+    def test_a_failed_row_is_repeated_before_the_next_row_arrives(self):
+        load = self.load_a_row_without_a_quorum("20s")
+        with self.assertRaises(subprocess.TimeoutExpired):
+            load.wait(1)
+        self.cluster["n2"].start()
+        self.wait_for_key("second")
+        load.stdin.close()
+        self.assertEqual(load.wait(WAIT_S), DONE)
+
+    def test_a_row_that_fails_for_good_ends_the_load(self):
+        load = self.load_a_row_without_a_quorum("2s")
+        self.assertIn(load.wait(WAIT_S), (FAILED, UNKNOWN))
+        self.assertIn(b"line 2: ", load.stderr.read())
 
 
 class Streaming(FileCase):

@@ -1,6 +1,7 @@
 #include "tools/formats/source.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -32,7 +33,16 @@ FileSource::~FileSource() {
   if (descriptor_ != STDIN_FILENO) ::close(descriptor_);
 }
 
+bool FileSource::is_quiet() const {
+  constexpr int kQuietAfterMs = 50;
+  pollfd input{.fd = descriptor_, .events = POLLIN, .revents = 0};
+  return ::poll(&input, 1, kQuietAfterMs) <= 0;
+}
+
 Status FileSource::read(std::string& out) {
+  if (when_quiet_ && is_quiet()) {
+    if (Status status = when_quiet_(); !status.ok()) return status;
+  }
   const size_t kept = out.size();
   out.resize(kept + kChunkBytes);
   ssize_t count = -1;

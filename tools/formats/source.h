@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -48,12 +49,18 @@ class FileSource final : public Source {
 
   Status read(std::string& out) override;
 
+  // read() calls `work` once before it waits long for a pipe. An error of `work` ends the read.
+  void when_quiet(std::function<Status()> work) { when_quiet_ = std::move(work); }
+
   uint64_t size() const;  // 0 unless it is a regular file
   uint64_t bytes_read() const { return bytes_read_; }
   bool is_same_file(const std::string& path) const;
 
  private:
+  bool is_quiet() const;
+
   const int descriptor_;
+  std::function<Status()> when_quiet_;
   uint64_t bytes_read_ = 0;
 };
 

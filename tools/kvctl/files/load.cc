@@ -37,6 +37,7 @@ class Load {
     Status status = find_start();
     if (status.ok()) status = input_.open_rejected(/*append=*/input_.position().row > 0);
     if (!status.ok()) return fail(status);
+    input_.when_quiet([this] { return finish_rows_under_way(); });
     status = read_all();
     const Status finished = loader_.finish();
     // The cluster's failure goes first, because its exit code says whether something may have been written.
@@ -88,6 +89,13 @@ class Load {
       if (std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1)) keep();
     }
     return {};
+  }
+
+  // The loader repeats a row, or notices its failure, only during a call. The next row of a quiet pipe may be
+  // hours away.
+  Status finish_rows_under_way() {
+    if (Status status = loader_.finish(); !status.ok()) return status;
+    return stop_row_ == 0 ? Status() : stopped_at_bad_row();
   }
 
   Status take(FileRow row) {

@@ -53,7 +53,7 @@ void drop_expired_values(LoadEntry& entry, uint64_t now_ms) {
 Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb, const SurveyedClock& clock) {
   Result<std::unique_ptr<FileSource>> source = FileSource::open(verb.file);
   if (!source.ok()) return source.status();
-  const FileSource& file = **source;
+  FileSource& file = **source;
   if (file.is_same_file(verb.rejected))
     return invalid_argument("--rejected names the file that is loaded; give it another file");
   Result<OpenedRows> rows = open_rows(*std::move(source), verb.file, verb.read);
@@ -61,8 +61,7 @@ Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb, const S
   return std::make_unique<LoadInput>(verb, file, *std::move(rows), clock);
 }
 
-LoadInput::LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows,
-                     const SurveyedClock& clock)
+LoadInput::LoadInput(const LoadVerb& verb, FileSource& file, OpenedRows rows, const SurveyedClock& clock)
     : verb_(verb),
       name_(input_name(verb)),
       file_(file),

@@ -3,9 +3,11 @@
 
 #include <cstdint>
 #include <fstream>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "ringkv/status.h"
@@ -23,7 +25,7 @@ class LoadInput {
   // The errors of this class name the file. `clock` decides which values have expired.
   static Result<std::unique_ptr<LoadInput>> open(const LoadVerb& verb, const SurveyedClock& clock);
 
-  LoadInput(const LoadVerb& verb, const FileSource& file, OpenedRows rows, const SurveyedClock& clock);
+  LoadInput(const LoadVerb& verb, FileSource& file, OpenedRows rows, const SurveyedClock& clock);
 
   const SurveyedClock& clock() const { return clock_; }
 
@@ -33,6 +35,9 @@ class LoadInput {
   // Returns nothing at the end. An entry is within all limits, and has no value that has expired. An entry
   // without values removes what an earlier row has stored. A row has its text only with --rejected.
   Result<std::optional<FileRow>> next();
+
+  // next() calls `work` before it waits long for a pipe, and fails if `work` does.
+  void when_quiet(std::function<Status()> work) { file_.when_quiet(std::move(work)); }
 
   // Of the latest row.
   const Position& position() const { return position_; }
@@ -73,7 +78,7 @@ class LoadInput {
 
   const LoadVerb& verb_;
   const std::string name_;
-  const FileSource& file_;  // `rows_` owns it.
+  FileSource& file_;  // `rows_` owns it.
   const OpenedRows rows_;
   const SurveyedClock clock_;
   Progress progress_;
