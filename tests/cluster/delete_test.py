@@ -100,7 +100,7 @@ class ManyKeys(WithNode):
         self.assertIn("bucket 'users'", said)
         self.assertNotIn("expiry", said)
         self.assertIn("expiry times (ttl) of 1 key", self.complaint("dump", "--format", "csv", "--prefix", "session",
-                                                                    code=DONE))
+                                                                    "--drop-expiry", code=DONE))
         self.assertIn("--conflict lww", self.complaint("--bucket", "users", "dump", code=DONE))
 
 

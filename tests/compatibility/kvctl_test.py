@@ -118,7 +118,8 @@ class Session:
         self.report("incr counter -2 --w 3")
         self.output("incr k", WRONG_USE)
         self.output("load -", stdin=TYPED_LINES)
-        for command in ("get counter", "get hash", "get set", "dump --prefix hash", "dump --prefix a --format csv"):
+        for command in ("get counter", "get hash", "get set", "dump --prefix hash",
+                        "dump --prefix a --format csv --raw-cells"):
             self.output(command)
         for _ in range(12):  # `hot` lists only keys with ten recent requests.
             self.run("get k")

@@ -2,6 +2,7 @@
 import csv
 import gzip
 import io
+import itertools
 import json
 import time
 import unittest
@@ -21,7 +22,8 @@ class Dumping(FileCase):
             self.fill(pairs)
             source = self.bucket
             for name, *flags in (("o.jsonl",), ("o.json", "--plain"), ("o.csv.gz", "--raw-cells"),
-                                 ("o.tsv", "--raw-cells"), ("o", "--format", "consul"), ("o", "--format", "etcd")):
+                                 ("o.tsv", "--raw-cells"), ("o.csv",), ("o.tsv",), ("o", "--format", "consul"),
+                                 ("o", "--format", "etcd")):
                 with self.subTest(name=name, flags=flags, keys=len(pairs)):
                     self.bucket = source
                     path = self.node.directory / name
@@ -48,8 +50,9 @@ class Dumping(FileCase):
     def test_no_cell_begins_with_a_formula_at_whichever_delimiter_a_spreadsheet_splits(self):
         guarded = {"x;=1+1;": "x;'=1+1;", "x,+A1": "x,'+A1", "x\t@A1": "x\t'@A1", "x\n=1": "x\n'=1",
                    "x\r\n-A1": "x\r\n'-A1", 'x;"=1': 'x;"\'=1', '"=1': '"\'=1', "＝1": "'＝1",
-                   "x;＋1;－1;＠1": "x;'＋1;'－1;'＠1", "x;-2,5+A1": "x;'-2,5+A1", "-2;x": "'-2;x"}
-        harmless = ("1,-2,-3", "1;-2\r\n-3", "a=b;c-d", "ada@example.org, bob", "x;'=1", "ｘ")
+                   "x;＋1;－1;＠1": "x;'＋1;'－1;'＠1", "x;-2,5+A1": "x;'-2,5+A1", "-2;x": "'-2;x",
+                   "x;'=1": "x;''=1"}
+        harmless = ("1,-2,-3", "1;-2\r\n-3", "a=b;c-d", "ada@example.org, bob", "'tis", "ｘ")
         expected = {**guarded, **{text: text for text in harmless}}
         self.fill({text: text for text in expected})
         source = self.bucket
@@ -58,15 +61,26 @@ class Dumping(FileCase):
             text = self.kvctl("dump", "--format", form).decode()
             _, *rows = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter)
             self.assertEqual(dict(rows), {cell: cell for cell in expected.values()})
-            self.assertEqual(self.load("guarded." + form, text), dict(rows))
+            self.assertEqual(self.load("guarded." + form, text), {text: text for text in expected})
             self.bucket = source
             raw = self.kvctl("dump", "--format", form, "--raw-cells")
             self.assertEqual(self.load("raw." + form, raw), {text: text for text in expected})
 
+    def test_every_mix_of_signs_apostrophes_and_separators_loads_back(self):
+        texts = ("".join(letters) for size in range(1, 5)
+                 for letters in itertools.product("'=-1,\t\"＠", repeat=size))
+        pairs = {text: text[::-1] for text in texts}
+        self.fill(pairs)
+        source = self.bucket
+        for form, *flags in (("csv",), ("tsv",), ("csv", "--raw-cells")):
+            with self.subTest(form=form, flags=flags):
+                self.bucket = source
+                self.assertEqual(self.load("mixed." + form, self.kvctl("dump", "--format", form, *flags)), pairs)
+
     def test_a_signed_key_and_its_value_do_not_form_a_formula_with_a_decimal_comma(self):
         self.fill({"-2": "5+SUM(A1)", "-3": "5"})
         self.assertCountEqual(self.kvctl("dump", "--format", "csv").decode().splitlines(),
-                              ["key,value", "'-2,5+SUM(A1)", "-3,5"])
+                              ['key,"value"', "'-2,5+SUM(A1)", "-3,5"])
 
     def test_json_keeps_siblings_types_and_expiry(self):
         later_ms = int(time.time() * 1000) + 3_600_000
@@ -97,9 +111,13 @@ class Dumping(FileCase):
                 self.assert_said(f"key 'k' {cause}", "jsonl")
                 self.assertEqual({one.name: one.read_text() for one in path.parent.glob("kept*")}, {"kept.csv": "old"})
 
-    def test_a_table_warns_once_that_expiry_is_left_out(self):
+    def test_expiry_is_left_out_only_on_request(self):
         self.load("in.csv", "key,value\na,1\nb,2\n", "--ttl", "1h")
-        self.kvctl("dump", "--format", "tsv")
+        for form in ("csv", "tsv", "consul", "etcd"):
+            self.kvctl("dump", "--format", form, code=WRONG_USE)
+            self.assert_said("has an expiry time", "--format jsonl", "--drop-expiry")
+        rows = self.kvctl("dump", "--format", "tsv", "--drop-expiry").splitlines()[1:]
+        self.assertCountEqual(rows, [b"a\t1", b"b\t2"])
         self.assertEqual(self.said.count("expiry times (ttl) of 2 keys"), 1)
 
     def test_a_file_that_cannot_be_written_is_named(self):

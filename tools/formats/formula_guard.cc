@@ -13,12 +13,23 @@ constexpr std::array<std::string_view, 8> kFormulaSigns = {"=",      "+",      "
                                                            "\uFF1D", "\uFF0B", "\uFF0D", "\uFF20"};
 constexpr std::string_view kCellSeparators = ",;\t\r\n";
 
+bool begins_with_sign(std::string_view text) {
+  return std::any_of(kFormulaSigns.begin(), kFormulaSigns.end(),
+                     [text](std::string_view sign) { return text.starts_with(sign); });
+}
+
+// True if apostrophes stand at `at`, and the text behind them is of a kind that may get a guard there.
+bool looks_guarded(std::string_view cell, size_t at) {
+  if (cell[at] != '\'') return false;
+  const size_t behind = cell.find_first_not_of('\'', at);
+  if (behind == std::string_view::npos) return false;
+  return begins_with_sign(cell.substr(behind)) || (at == 0 && (cell[behind] == '\t' || cell[behind] == '\r'));
+}
+
 // `rest` is the rest of a cell from a place where a spreadsheet may begin a new one. `separator` stands
 // before that place, and is a line break at the start of the cell.
 bool begins_formula(std::string_view rest, char separator, std::string_view next_cell) {
-  if (std::none_of(kFormulaSigns.begin(), kFormulaSigns.end(),
-                   [rest](std::string_view sign) { return rest.starts_with(sign); }))
-    return false;
+  if (!begins_with_sign(rest)) return false;
   // A signed number is harmless if the spreadsheet's cell ends with it, whichever delimiter that splits at.
   const size_t end = rest.find_first_of(kCellSeparators);
   if (!is_plain_number(rest.substr(0, end))) return true;
@@ -38,11 +49,26 @@ std::string guard_formulas(std::string_view cell, std::string_view next_cell) {
   char separator = is_guarded_at_start ? '\0' : '\n';  // It is 0 where no cell can begin.
   for (size_t at = 0; at < cell.size(); ++at) {
     const char byte = cell[at];
-    if (separator != '\0' && begins_formula(cell.substr(at), separator, next_cell)) guarded += '\'';
+    if (separator != '\0' &&
+        (looks_guarded(cell, at) || begins_formula(cell.substr(at), separator, next_cell)))
+      guarded += '\'';
     guarded += byte;
     if (byte != '"') separator = kCellSeparators.find(byte) == std::string_view::npos ? '\0' : byte;
   }
   return guarded;
 }
+
+std::string unguard_formulas(std::string_view guarded) {
+  std::string cell;
+  bool may_begin_cell = true;
+  for (size_t at = 0; at < guarded.size(); ++at) {
+    const char byte = guarded[at];
+    if (!may_begin_cell || !looks_guarded(guarded, at)) cell += byte;
+    if (byte != '"') may_begin_cell = kCellSeparators.find(byte) != std::string_view::npos;
+  }
+  return cell;
+}
+
+std::string guarded_header(char delimiter) { return std::string("key") + delimiter + "\"value\""; }
 
 }  // namespace ringkv::tools

@@ -54,6 +54,10 @@ Status KeyWriter::check_fits(const WholeKey& whole) const {
   } else if ((options_.format != FileFormat::kEtcd && !fits_cell(whole.key)) ||
              (is_cells && !fits_cell(whole.siblings.front().value))) {
     obstacle = "has bytes that aren't text";
+  } else if (whole.siblings.front().expires_at_ms != 0 && !options_.drop_expiry) {
+    return invalid_argument("key " + display_key(whole.key) +
+                            " has an expiry time, which this format can't hold; use --format jsonl, or give "
+                            "--drop-expiry to write the key without it");
   } else {
     return {};
   }
@@ -66,9 +70,9 @@ std::string KeyWriter::opening() const {
     case FileFormat::kJsonLines:
       return "";
     case FileFormat::kCsv:
-      return "key,value\n";
+      return options_.raw_cells ? "key,value\n" : guarded_header(',') + '\n';
     case FileFormat::kTsv:
-      return "key\tvalue\n";
+      return options_.raw_cells ? "key\tvalue\n" : guarded_header('\t') + '\n';
     case FileFormat::kEtcd:
       return "{\"header\":{},\"kvs\":[\n";
     default:
@@ -114,7 +118,7 @@ std::vector<std::string> KeyWriter::warnings() const {
     warnings.push_back(
         counted(guarded_cells_, "cell") +
         " got an apostrophe in front of text that a spreadsheet could run as a formula; kvctl load "
-        "would keep it, so give --raw-cells for a file that you mean to load again");
+        "removes it again, and --raw-cells leaves it out for other programs");
   }
   if (expiries_left_out_ > 0) {
     warnings.push_back("this format leaves out the expiry times (ttl) of " +

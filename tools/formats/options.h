@@ -31,8 +31,9 @@ struct ReadOptions {
 
 struct WriteOptions {
   FileFormat format = FileFormat::kJsonLines;
-  bool plain = false;      // JSON has keys and values as text where they are UTF-8.
-  bool raw_cells = false;  // Cells that look like formulas get no apostrophe.
+  bool plain = false;        // JSON has keys and values as text where they are UTF-8.
+  bool raw_cells = false;    // Cells that look like formulas get no apostrophe.
+  bool drop_expiry = false;  // A format without expiry times takes keys that have one.
 };
 
 Result<FileFormat> parse_file_format(std::string_view word);

@@ -6,6 +6,7 @@
 
 #include "ringkv/text.h"
 #include "tools/formats/encoding.h"
+#include "tools/formats/formula_guard.h"
 #include "tools/formats/table_columns.h"
 #include "tools/formats/table_header.h"
 #include "tools/formats/table_rows.h"
@@ -80,6 +81,7 @@ class TableReader final : public RowReader {
     if (!start_.rows.empty()) remark_on_first_row(start_.rows.front());
     if (continues_header(start_)) second_header_line_ = start_.rows[1].row.lines.first;
     if (!start_.has_header) return;
+    note_header(start_.rows.front().row);
     for (const std::string& name : start_.rows.front().cells) {
       if (!name.empty()) header_names_.insert(column_keyword(name));
     }
@@ -128,6 +130,8 @@ class TableReader final : public RowReader {
   }
 
  private:
+  void note_header(const FileRow& header) { is_guarded_ = header.text == guarded_header(start_.delimiter); }
+
   void remark_on_first_row(const TableRow& first) {
     const LineRange& lines = first.row.lines;
     const std::string ignored = columns_.ignored();
@@ -146,7 +150,13 @@ class TableReader final : public RowReader {
       row.fault = invalid_argument(kNotUtf8);
       return;
     }
-    if (repeats_header(one)) return remarks_.add("a row that repeats the header is skipped", row.lines);
+    if (repeats_header(one)) {
+      note_header(row);
+      return remarks_.add("a row that repeats the header is skipped", row.lines);
+    }
+    if (is_guarded_) {
+      for (std::string& cell : one.cells) cell = unguard_formulas(cell);
+    }
     if (row.lines.first == second_header_line_ || looks_like_header(one)) {
       remarks_.add(
           "a row looks like a second header, but is read as data, and the columns keep their meaning; if it "
@@ -220,6 +230,7 @@ class TableReader final : public RowReader {
   const TableColumns columns_;
   const bool is_header_guessed_;
   std::set<std::string> header_names_;
+  bool is_guarded_ = false;  // The latest header says that `dump` has guarded the formulas.
   uint64_t second_header_line_ = 0;
   std::optional<LineRange> totals_;  // the latest row of data, if it looks like a total
 };

@@ -206,7 +206,10 @@ void add_dump(CommandLine& line) {
                 "In JSON, write keys and values as text wherever they are valid UTF-8");
   dump.add_flag("--raw-cells", asked.write.raw_cells,
                 "In CSV and TSV, put no apostrophe in front of text that a spreadsheet would take for a "
-                "formula. Use this for a file that you mean to load again");
+                "formula. Use this for other programs; kvctl load reads both forms");
+  dump.add_flag(
+      "--drop-expiry", asked.write.drop_expiry,
+      "In formats other than jsonl and json, write keys without their expiry times instead of failing");
   dump.add_flag("--moment", asked.moment,
                 "Export the keys as they were at one moment, or fail. This pauses all writes for about one "
                 "round trip, and needs the role read:*");
