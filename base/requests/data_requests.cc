@@ -1,11 +1,19 @@
 #include "base/requests/data_requests.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
+#include "base/limits.h"
 #include "base/text.h"
 
 namespace ringkv {
+
+uint64_t expiry_of_put(const ClientPut& put, uint64_t bucket_ttl_ms, uint64_t now_ms) {
+  const uint64_t ttl_ms = put.ttl_ms.value_or(bucket_ttl_ms);
+  if (ttl_ms != 0) return now_ms + ttl_ms;
+  return std::min(put.default_expires_at_ms, now_ms + kTtlMillisecondsMax);
+}
 
 size_t bytes_of(const ClientPut& put) {
   return put.key.size() + payload_of(put.change).size() + (put.context ? put.context->size() : 0);

@@ -49,7 +49,8 @@ struct ClientPut {
   uint64_t token = 0;
   std::optional<uint64_t> if_revision = {};  // as in PutOptions
   AskedScope scope = {};
-  bool ignore_size_limit = false;  // as in ImportOptions
+  bool ignore_size_limit = false;      // as in ImportOptions
+  uint64_t default_expires_at_ms = 0;  // as in PutOptions
   // Only between members. The write is this step of an atomic write.
   std::shared_ptr<const AtomicStep> step = {};
   // Only within a process. These are the hashes of `bucket` and `key`, if the caller has needed them too.
@@ -71,6 +72,9 @@ struct ClientPut {
 
 // What a put holds while it is under way.
 size_t bytes_of(const ClientPut& put);
+
+// When the value of a put that is made at `now_ms` expires, in ms since 1970. Returns 0 if it never does.
+uint64_t expiry_of_put(const ClientPut& put, uint64_t bucket_ttl_ms, uint64_t now_ms);
 
 struct ClientGet {
   std::string bucket;

@@ -24,11 +24,18 @@ func (s *Store) Get(ctx context.Context, key string, opts ...Option) (Entry, err
 	if err := checkOptions("Get", opts, "R Scope"); err != nil {
 		return Entry{}, err
 	}
-	entry, _, err := s.get(ctx, key, opts)
-	return entry, err
+	read, err := s.get(ctx, key, opts)
+	return read.Entry, err
 }
 
-func (s *Store) get(ctx context.Context, key string, opts options) (entry Entry, isConsistent bool, err error) {
+// A keyState is an Entry with the facts that only the headers of a get carry.
+type keyState struct {
+	Entry
+	isConsistent bool
+	lastExpiry   string // It is empty if one of the values never expires, or if the node runs release 0.7.0.
+}
+
+func (s *Store) get(ctx context.Context, key string, opts options) (keyState, error) {
 	got := wireEntry{Key: wireText(key)}
 	r := newRequest(reading, http.MethodGet, "/v1/kv", opts, &got).withKey(key)
 	r.query.Set("format", "json")
@@ -37,7 +44,8 @@ func (s *Store) get(ctx context.Context, key string, opts options) (entry Entry,
 		got.Context, got.Unconfirmed = header.Get(contextHeader), header.Get("Ringkv-Unconfirmed") == "true"
 		err = nil
 	}
-	return got.entry(), got.Revision != 0 || header.Get("ETag") != "", err
+	isConsistent := got.Revision != 0 || header.Get("ETag") != ""
+	return keyState{got.entry(), isConsistent, header.Get("Ringkv-Last-Expires-At")}, err
 }
 
 // Put sets a key's value. Without Replacing or IfRevision, it replaces whatever it finds.
@@ -45,11 +53,20 @@ func (s *Store) Put(ctx context.Context, key string, value []byte, opts ...Optio
 	if err := checkOptions("Put", opts, writeOptions+" Replacing TTL"); err != nil {
 		return Receipt{}, err
 	}
+	return s.put(ctx, key, value, opts, "")
+}
+
+// put makes the value expire at defaultExpiry, if that is set and neither the options nor the bucket have a ttl.
+func (s *Store) put(ctx context.Context, key string, value []byte, opts options,
+	defaultExpiry string) (Receipt, error) {
 	if err := checkWritable(key); err != nil {
 		return Receipt{}, err
 	}
 	var receipt Receipt
 	r := newRequest(writing, http.MethodPut, "/v1/kv", opts, &receipt).withKey(key)
+	if defaultExpiry != "" {
+		r.header.Set("Ringkv-Default-Expires-At", defaultExpiry)
+	}
 	r.body = clone(value) // The transport may still read the body after the call has returned.
 	_, err := s.do(ctx, r)
 	return receipt, err

@@ -203,7 +203,8 @@ func (l *lease) tryToGiveBack(ctx context.Context) error {
 func (l *lease) read(ctx context.Context) (Entry, error) {
 	ctx, cancel := l.forRequest(ctx)
 	defer cancel()
-	state, isConsistent, err := l.store.get(ctx, l.name, options{l.bucket})
+	read, err := l.store.get(ctx, l.name, options{l.bucket})
+	state, isConsistent := read.Entry, read.isConsistent
 	if err == nil && !isConsistent {
 		err = invalid("lock %q: its bucket is not consistent, so it can't hold locks", l.name)
 	}

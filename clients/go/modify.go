@@ -18,6 +18,7 @@ func Attempts(n int) Option { return Option{"Attempts", "", n} }
 
 // Modify reads a key, and replaces exactly the values that it has read with the result of fn.
 // If fn returns an error, nothing is written. The time that fn takes counts towards the deadline.
+// Without a TTL of the call or the bucket, the new value keeps the latest expiry of the values that were read.
 //
 // In a consistent bucket, fn runs again if the key has changed meanwhile. It never does after an unknown outcome.
 // In a bucket with siblings, a concurrent write stays as a sibling, so fn must merge its values.
@@ -29,7 +30,7 @@ func (s *Store) Modify(ctx context.Context, key string, fn func(values [][]byte)
 	var receipt Receipt
 	given := options(opts)
 	err := s.whileStale(ctx, opts, func(ctx context.Context) (bool, error) {
-		read, err := s.Get(ctx, key, given.only("R Scope")...)
+		read, err := s.get(ctx, key, given.only("R Scope"))
 		if err != nil {
 			return false, err
 		}
@@ -39,7 +40,7 @@ func (s *Store) Modify(ctx context.Context, key string, fn func(values [][]byte)
 		value, err := fn(read.Values)
 		switch seen := Replacing(read.Context); {
 		case err == nil:
-			receipt, err = s.Put(ctx, key, value, append(given.only(quorumOptions+" TTL"), seen)...)
+			receipt, err = s.put(ctx, key, value, append(given.only(quorumOptions+" TTL"), seen), read.lastExpiry)
 		case err == DeleteKey && read.Found():
 			receipt, err = s.Delete(ctx, key, append(given.only(quorumOptions), seen)...)
 		case err == DeleteKey || err == KeepKey:

@@ -281,6 +281,10 @@ ringkv_code_t ringkv_request_options_set_w(ringkv_request_options_t* options, ui
 ringkv_code_t ringkv_request_options_set_durability(ringkv_request_options_t* options, int durability);
 ringkv_code_t ringkv_request_options_set_primary(ringkv_request_options_t* options, int primary);
 ringkv_code_t ringkv_request_options_set_ttl(ringkv_request_options_t* options, uint64_t ms);
+// For puts. If neither the put nor its bucket has a ttl, the value expires at this time, in milliseconds
+// since 1970, but within 100 years. The default, 0, means never. Nodes of release 0.7.0 ignore it.
+ringkv_code_t ringkv_request_options_set_default_expires_at_ms(ringkv_request_options_t* options,
+                                                               uint64_t ms);
 // For writes. A write replaces the values that its context covers. An empty context replaces nothing. NULL
 // unsets the context, and the write then replaces what its coordinator holds.
 ringkv_code_t ringkv_request_options_set_context(ringkv_request_options_t* options, const char* context,
@@ -407,6 +411,9 @@ uint64_t ringkv_entry_revision(const ringkv_entry_t* entry);
 const char* ringkv_entry_cursor(const ringkv_entry_t* entry);
 // When the first of the values expires, in milliseconds since 1970, or 0 if none does.
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
+// When the last of the values expires, or 0 if one of them never does. Only the entry of a get or of the
+// watch of a key has it, and only from a node of release 0.8.0 or later.
+uint64_t ringkv_entry_last_expires_at_ms(const ringkv_entry_t* entry);
 // Nonzero if too few owners answered to be sure that no later read returns an older value.
 int ringkv_entry_unconfirmed(const ringkv_entry_t* entry);
 // A counter is a string. A hash or set has one value, which shows it as JSON, and it has items: the exact
@@ -514,7 +521,9 @@ void ringkv_receipt_free(ringkv_receipt_t* receipt);
 // Reads the key, calls `function`, and writes what it decides in place of exactly the values that it saw. The
 // function runs at most once for each attempt, on the caller's thread, and may use the store. It decides with
 // ringkv_modification_put, _delete or _keep. If it calls none of them, nothing is written and the result is
-// RINGKV_CANCELLED. The modification is valid only during the call. A hash or set is refused.
+// RINGKV_CANCELLED. The modification is valid only during the call. A hash or set is refused. If neither
+// the options nor the bucket have a ttl, the new value keeps the latest expiry of the values that it
+// replaces.
 typedef void (*ringkv_modify_function_t)(ringkv_modification_t* modification);
 ringkv_code_t ringkv_modify(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
                             size_t key_size, ringkv_modify_function_t function, void* argument,

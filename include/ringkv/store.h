@@ -98,6 +98,9 @@ struct PutOptions {
   // too.
   std::optional<uint64_t> if_revision = {};
   std::optional<Scope> scope = {};
+  // If neither the put nor its bucket has a ttl, the value expires at this time, in ms since 1970, but within
+  // 100 years. 0: it never does. Only put and put_many use it, and nodes of release 0.7.0 ignore it.
+  uint64_t default_expires_at_ms = 0;
 };
 
 // Returns Status::operation_id(). If the caller has made a new Status from the code and the message of a
@@ -151,6 +154,9 @@ struct GetResult {
   // In a consistent bucket, each write gives its key a higher revision. It is 0 for an absent key, and in
   // other buckets.
   uint64_t revision = 0;
+  // When the last of the values expires, in ms since 1970. It is 0 if one of them never does, or if the node
+  // runs release 0.7.0. Only a get and the watch of a key set it.
+  uint64_t last_expires_at_ms = 0;
 
   bool found() const { return !values.empty(); }
 };
@@ -426,6 +432,9 @@ class Store {
   // Reads the key, calls `function` with its siblings (none if the key doesn't exist), and writes what that
   // returns in place of exactly those siblings. In most buckets this is not a transaction: a concurrent write
   // stays as a sibling, and the next modify receives both.
+  //
+  // If neither the options nor the bucket have a ttl, the new value keeps the latest expiry of the siblings.
+  // If one of them never expires, neither does the new value.
   //
   // In a consistent bucket it is a compare-and-set. If another write has come after the read, nothing is
   // written, and modify begins again after a random pause. It returns CONDITION_FAILED when it has no attempt

@@ -41,6 +41,10 @@ uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry) {
   return entry ? entry->read.expires_at_ms : 0;
 }
 
+uint64_t ringkv_entry_last_expires_at_ms(const ringkv_entry_t* entry) {
+  return entry ? entry->read.last_expires_at_ms : 0;
+}
+
 int ringkv_entry_unconfirmed(const ringkv_entry_t* entry) { return entry && entry->read.unconfirmed; }
 
 int ringkv_entry_type(const ringkv_entry_t* entry) { return entry ? static_cast<int>(entry->read.type) : 0; }

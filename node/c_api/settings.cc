@@ -80,6 +80,11 @@ ringkv_code_t ringkv_request_options_set_ttl(ringkv_request_options_t* options, 
   return set(options, __func__, [&](auto& to) { to.put.ttl = duration_from(ms); });
 }
 
+ringkv_code_t ringkv_request_options_set_default_expires_at_ms(ringkv_request_options_t* options,
+                                                               uint64_t ms) {
+  return set(options, __func__, [&](auto& to) { to.put.default_expires_at_ms = ms; });
+}
+
 ringkv_code_t ringkv_request_options_set_context(ringkv_request_options_t* options, const char* context,
                                                  size_t size) {
   return set(options, __func__,

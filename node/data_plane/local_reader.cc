@@ -66,7 +66,8 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
   GetResult result{.context = Context(encode_client_context(*record, mark, place.tag)),
                    .epoch = snapshot_->epoch,
                    .unconfirmed = snapshot_->owners > 1,
-                   .expires_at_ms = first_expiry_of(*record, now_ms)};
+                   .expires_at_ms = first_expiry_of(*record, now_ms),
+                   .last_expires_at_ms = last_expiry_of(*record, now_ms)};
   if (bucket->separator) result.group_token = place.token;
   result.values = live_values(*std::move(record), now_ms);
   reply.body = std::move(result);

@@ -32,7 +32,7 @@ _SETTERS: dict[str, dict[type, str]] = {
     "request_options": {
         c_int: "set_durability set_primary set_read_first set_keys_only set_keep_going set_reverse set_scope",
         c_uint32: "set_r set_w set_page_size set_attempts",
-        c_uint64: "set_timeout set_ttl set_wait set_if_revision",
+        c_uint64: "set_timeout set_ttl set_wait set_if_revision set_default_expires_at_ms",
         c_char_p: "set_bucket set_operation_id set_index set_after",
     },
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
@@ -92,6 +92,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "entry_revision": (c_uint64, c_void_p),
     "entry_cursor": (c_char_p, c_void_p),
     "entry_expires_at_ms": (c_uint64, c_void_p),
+    "entry_last_expires_at_ms": (c_uint64, c_void_p),
     "entry_unconfirmed": (c_int, c_void_p),
     "entry_type": (c_int, c_void_p),
     "entry_item_count": (c_size_t, c_void_p),

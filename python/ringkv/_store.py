@@ -164,7 +164,8 @@ class Store(Addresses):
 
         The function returns bytes, DELETE or KEEP. It runs on this thread. If it raises an exception, nothing is
         written and the exception passes through. A write whose outcome is unknown is repeated until the timeout, and
-        is applied at most once. Like a put, it drops the key's expiry: the new value gets `ttl`, or the bucket's.
+        is applied at most once. The new value gets `ttl`, or the bucket's. Without either, it keeps the latest expiry
+        of the values, and has none if one of them has none.
 
         In a consistent bucket, the write fails if another one has come after the read. modify then makes a random pause
         and runs the function again. It raises ConditionFailedError at the timeout, or after `attempts` runs if you set

@@ -177,9 +177,8 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
   const Result<std::optional<uint64_t>> condition = condition_of(put, tag);
   if (!condition.ok()) return about_key(put.key, condition.status());
   const auto doubt = static_cast<WallMicros>(clock_doubt.count());
-  const uint64_t ttl_ms = put.ttl_ms.value_or(bucket.ttl_ms);
   RegisterWrite write{.if_revision = *condition,
-                      .expires_at_ms = ttl_ms == 0 ? 0 : milliseconds(wall_now + doubt) + ttl_ms,
+                      .expires_at_ms = expiry_of_put(put, bucket.ttl_ms, milliseconds(wall_now + doubt)),
                       .doubt_ms = milliseconds(doubt),
                       .bucket_ttl_ms = bucket.ttl_ms};
   if (const auto* encoded = std::get_if<EncodedUpdate>(&put.change)) {

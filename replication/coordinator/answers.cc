@@ -81,6 +81,7 @@ ClientReply joined_reply(const GetRequest::Question& question, const Record& rec
   reply.seen = std::get<ForClient>(question.purpose).seen;
   result.group_token = group_token_of(question);
   if (value) show_in(result, *std::move(value));
+  result.last_expires_at_ms = result.expires_at_ms;
   reply.body = std::move(result);
   return reply;
 }
@@ -114,6 +115,16 @@ uint64_t first_expiry_of(const Record& record, uint64_t now_ms) {
     first = first == 0 ? version.expires_at_ms : std::min(first, version.expires_at_ms);
   }
   return first;
+}
+
+uint64_t last_expiry_of(const Record& record, uint64_t now_ms) {
+  uint64_t last = 0;
+  for (const Version& version : record.versions) {
+    if (!is_live(version, now_ms)) continue;
+    if (version.expires_at_ms == 0) return 0;
+    last = std::max(last, version.expires_at_ms);
+  }
+  return last;
 }
 
 // The cursor is a hash of the key and the dots of its live versions. A proposal counts by its revision
@@ -157,7 +168,8 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
                             .epoch = view.ring().epoch(),
                             .unconfirmed = !confirmed,
                             .expires_at_ms = first_expiry_of(get.record(), now_ms),
-                            .group_token = group_token_of(question)},
+                            .group_token = group_token_of(question),
+                            .last_expires_at_ms = last_expiry_of(get.record(), now_ms)},
           .seen = client->seen};
 }
 

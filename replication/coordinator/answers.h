@@ -17,6 +17,8 @@ PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged
 
 // When the first of the record's live values expires, in ms since 1970. Returns 0 if none does.
 uint64_t first_expiry_of(const Record& record, uint64_t now_ms);
+// When the last of them expires. Returns 0 if one of them never does, or if there is none.
+uint64_t last_expiry_of(const Record& record, uint64_t now_ms);
 
 // What a finished get comes to; UNKNOWN_OUTCOME where a retried put isn't found, or not on enough owners.
 // What the ring says of it (epoch) is filled in.

@@ -53,9 +53,9 @@ struct Drafter {
   WallMicros doubt() const { return static_cast<WallMicros>(setting.clock_doubt.count()); }
 
   Status operator()(PutValue& value) const {
-    const uint64_t ttl_ms = put.ttl_ms.value_or(setting.bucket.ttl_ms);
     draft.stamp.value = std::move(value.bytes);
-    if (ttl_ms != 0) draft.stamp.expires_at_ms = milliseconds(setting.arrival.wall_now + doubt()) + ttl_ms;
+    draft.stamp.expires_at_ms =
+        expiry_of_put(put, setting.bucket.ttl_ms, milliseconds(setting.arrival.wall_now + doubt()));
     return {};
   }
 

@@ -7,6 +7,7 @@ from harness import CLIENTS, HTTP_CLIENTS, CallError, Driver, TestCase, bytes_in
 from processes import WAIT_S, Cluster, wait_until
 
 ALL_BYTES = bytes(range(256))
+HOUR_MS = 3_600_000
 REFUSED = ("UNAUTHENTICATED", "FORBIDDEN")
 
 
@@ -85,14 +86,12 @@ class Calls(TestCase):
 
     @with_each(CLIENTS)
     def test_an_expiry_can_be_set_and_removed(self, db):
-        hour_ms = 3_600_000
-
         def hours_left():
-            return round((db("get", key=b"session")["expires_at_ms"] - 1000 * time.time()) / hour_ms)
+            return round((db("get", key=b"session")["expires_at_ms"] - 1000 * time.time()) / HOUR_MS)
 
-        db("put", key=b"session", value=b"v", ttl_ms=hour_ms)
+        db("put", key=b"session", value=b"v", ttl_ms=HOUR_MS)
         self.assertEqual(hours_left(), 1)
-        db("update", key=b"session", operations=[{"op": "expire", "ttl_ms": 1000 * hour_ms}])
+        db("update", key=b"session", operations=[{"op": "expire", "ttl_ms": 1000 * HOUR_MS}])
         self.assertEqual(hours_left(), 1000)
         db("update", key=b"session", operations=[{"op": "persist"}])
         self.assertFalse(db("get", key=b"session").get("expires_at_ms"))
@@ -115,6 +114,41 @@ class Calls(TestCase):
         with self.assert_error("CONDITION_FAILED", outcome="failed", index=0):
             db("atomic", entries=[order])
         self.assertEqual(items_of(db("scan", prefix=b"a:", reverse=True, bucket=other)), [(b"a:\xff", ALL_BYTES)])
+
+    @with_each(CLIENTS)
+    def test_modify_keeps_the_expiry_unless_the_call_or_the_bucket_has_a_ttl(self, db):
+        def expiry_of(**where):
+            return db("get", **where)["expires_at_ms"]
+
+        def hours_left(**where):
+            return round((expiry_of(**where) - 1000 * time.time()) / HOUR_MS)
+
+        for bucket in (db.client, f"{db.client}-siblings"):
+            where = {"key": b"kept", "bucket": bucket}
+            db("put", value=b"a", ttl_ms=HOUR_MS, **where)
+            before = expiry_of(**where)
+            db("modify", value=b"b", **where)
+            self.assertEqual((db.values(**where), expiry_of(**where)), ([b"ab"], before))
+            db("modify", value=b"c", ttl_ms=5 * HOUR_MS, **where)
+            self.assertEqual(hours_left(**where), 5)
+
+        where = {"key": b"kept", "bucket": f"{db.client}-expiring"}
+        db("create_bucket", name=where["bucket"], ttl_ms=3 * HOUR_MS)
+        db("put", value=b"a", ttl_ms=HOUR_MS, **where)
+        db("modify", value=b"b", **where)
+        self.assertEqual(hours_left(**where), 3)
+
+    @with_each(CLIENTS)
+    def test_modify_keeps_the_latest_expiry_of_siblings(self, db):
+        for ttls_ms, hours in (((HOUR_MS, 3 * HOUR_MS, 2 * HOUR_MS), 3), ((HOUR_MS, None, 2 * HOUR_MS), None)):
+            where = {"key": f"latest {hours}".encode(), "bucket": f"{db.client}-siblings"}
+            absent = db("get", **where)["context"]
+            for value, ttl_ms in zip((b"a", b"b", b"c"), ttls_ms):
+                db("put", value=value, context=absent, ttl_ms=ttl_ms, **where)
+            db("modify", value=b"d", **where)
+            self.assertEqual([bytes(sorted(value)) for value in db.values(**where)], [b"abcd"])
+            expiry_ms = db("get", **where).get("expires_at_ms")
+            self.assertEqual(round((expiry_ms - 1000 * time.time()) / HOUR_MS) if expiry_ms else None, hours)
 
     @with_each(CLIENTS)
     def test_a_function_may_write_keep_delete_or_throw(self, db):

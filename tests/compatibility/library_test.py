@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 from old_release import NEW, V0_7, library_of, old_python_environment
-from processes import DONE, LONG, WAIT_S, kvctl
+from processes import DONE, LONG, WAIT_S
 
 # It declares the function itself, because today's headers are not those of the release.
 CXX_PROGRAM = """
@@ -54,8 +54,8 @@ class PreviousLibrary(unittest.TestCase):
                                       environment={**environment, "RINGKV_LIBRARY": str(library_of(NEW))})
         self.assertEqual((answer.returncode, answer.stdout), (DONE, "1 [b'value']\n"), answer.stderr)
 
-    def test_an_old_cpp_program_runs_on_it(self) -> None:
-        """A release that raises the symbol version in cmake/exported_symbols.map must expect the loader's refusal."""
+    def test_the_loader_refuses_an_old_cpp_program(self) -> None:
+        """Public structs have grown since, so cmake/exported_symbols.map has a new symbol version."""
         (self.folder / "program.cc").write_text(CXX_PROGRAM)
         subprocess.run(["g++", "-o", "program", "program.cc", library_of(V0_7)], cwd=self.folder, check=True)
 
@@ -64,8 +64,8 @@ class PreviousLibrary(unittest.TestCase):
                     for version in (V0_7, NEW))
 
         self.assertEqual((old.returncode, old.stdout), (DONE, "0.7.0\n"), old.stderr)
-        today = kvctl("--version").stdout.decode().split()[1]
-        self.assertEqual((new.returncode, new.stdout), (DONE, f"{today}\n"), new.stderr)
+        self.assertNotEqual(new.returncode, DONE)
+        self.assertIn("version `RINGKV_CXX_0.7' not found", new.stderr)
 
 
 if __name__ == "__main__":

@@ -55,6 +55,7 @@ SentHeader take_header(std::string_view& output) {
                                                "Ringkv-Context",
                                                "Ringkv-Epoch",
                                                "Ringkv-Expires-At",
+                                               "Ringkv-Last-Expires-At",
                                                "Ringkv-Operation-Id",
                                                "Ringkv-Type",
                                                "Ringkv-Unconfirmed",

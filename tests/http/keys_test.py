@@ -117,6 +117,26 @@ class Keys(OneNodeTest):
             self.ok(self.put("crowded?durability=buffered", str(number), NO_CONTEXT))
         self.assert_error(self.put("crowded", "more", NO_CONTEXT), 409, "TOO_MANY_SIBLINGS")
 
+    def test_a_put_can_keep_the_latest_expiry(self):
+        self.ok(self.put("kept?ttl=1h", "a", NO_CONTEXT))
+        self.ok(self.put("kept?ttl=2h", "b", NO_CONTEXT))
+        read = self.get("kept").headers
+        last = read["Ringkv-Last-Expires-At"]
+        self.assertAlmostEqual(int(last) - int(read["Ringkv-Expires-At"]), 3_600_000, delta=60_000)
+        self.ok(self.put("kept", "ab", {"Ringkv-Context": read["Ringkv-Context"], "Ringkv-Default-Expires-At": last}))
+        self.assertEqual(self.get("kept").headers["Ringkv-Expires-At"], last)
+        self.ok(self.put("kept", "permanent", NO_CONTEXT))
+        self.assertNotIn("Ringkv-Last-Expires-At", self.get("kept").headers)
+
+    def test_a_default_expiry_may_be_past_or_far_but_must_be_a_number(self):
+        self.ok(self.put("past", "v", {"Ringkv-Default-Expires-At": "1"}))
+        self.assertEqual(self.get("past").status, 404)
+        self.ok(self.put("distant", "v", {"Ringkv-Default-Expires-At": str(2**64 - 1)}))
+        self.assertAlmostEqual(int(self.get("distant").headers["Ringkv-Expires-At"]) / 1000,
+                               time.time() + 100 * 366 * 86400, delta=60)
+        for wrong in ("", "1h", "-1", str(2**64)):
+            self.assert_error(self.put("past", "v", {"Ringkv-Default-Expires-At": wrong}), 400, "INVALID_ARGUMENT")
+
     def test_a_value_with_a_ttl_says_when_it_expires_and_does(self):
         self.ok(self.put("lasting?ttl=1h30m", "v"))
         self.assertAlmostEqual(int(self.get("lasting").headers["Ringkv-Expires-At"]) / 1000,

@@ -8,7 +8,7 @@ import socket
 import unittest
 from datetime import datetime, timedelta, timezone
 
-from support import LIBRARY, ROOT, WAIT_S, Node, TestCase, free_ports, ringkv
+from support import LIBRARY, ROOT, WAIT_S, Node, TestCase, free_ports, ringkv, wait_until
 
 Code = ringkv.Code
 
@@ -52,6 +52,28 @@ class Calls:
         self.assertEqual(self.db.modify("k", lambda _: ringkv.KEEP).acks, [])
         self.assertEqual(self.db.get("k").values, [b"[]+sibling"])
         self.db.modify("k", lambda _: ringkv.DELETE)
+        self.assertFalse(self.db.exists("k"))
+
+    def test_modify_keeps_the_latest_expiry_of_what_it_has_read(self):
+        self.db.put("k", b"a", ttl=7200)
+        latest = self.db.get("k").expires_at
+        self.db.put("k", b"b", context=b"", ttl=3600)
+        for _ in range(2):
+            self.db.modify("k", b"".join)
+            self.assertEqual(self.db.get("k").expires_at, latest)
+        self.db.modify("k", b"".join, ttl=60)
+        self.assertLess(self.db.get("k").expires_at, latest - timedelta(hours=1))
+        self.db.put("k", b"permanent", context=b"")
+        self.db.modify("k", b"".join)
+        self.assertIsNone(self.db.get("k").expires_at)
+
+    def test_modify_does_not_revive_a_value_that_expires_while_its_function_runs(self):
+        def outlast(values):
+            wait_until(lambda: not self.db.exists("k"), "the value to expire")
+            return b"late" if values else ringkv.KEEP
+
+        self.db.put("k", b"v", ttl=0.5)
+        self.db.modify("k", outlast)
         self.assertFalse(self.db.exists("k"))
 
     def test_modify_writes_nothing_if_its_function_fails(self):

@@ -90,6 +90,7 @@ void fill(const ClientPut& put, wire::ClientRequest& request) {
   if (put.durability) message.set_durability(static_cast<uint32_t>(*put.durability));
   message.set_primary(put.primary);
   if (put.ttl_ms) message.set_ttl_ms(*put.ttl_ms);
+  message.set_default_expires_at_ms(put.default_expires_at_ms);
   message.set_client(put.operation.client);
   message.set_sequence(put.operation.sequence);
   message.set_first_tried(put.first_tried.value);
@@ -115,6 +116,7 @@ Result<ClientRequest::Body> body_from(const wire::Put& message, WriteChange&& ch
   }
   put.primary = message.primary();
   if (message.has_ttl_ms()) put.ttl_ms = message.ttl_ms();
+  put.default_expires_at_ms = message.default_expires_at_ms();
   put.operation = {message.client(), message.sequence()};
   put.first_tried.value = message.first_tried();
   put.read_first = message.read_first();

@@ -153,6 +153,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_epoch(result.epoch);
   message.set_unconfirmed(result.unconfirmed);
   message.set_expires_at_ms(result.expires_at_ms);
+  message.set_last_expires_at_ms(result.last_expires_at_ms);
   message.set_revision(result.revision);
   if (result.group_token) message.set_group_token(*result.group_token);
   fill_type(result, message);
@@ -167,6 +168,7 @@ GetResult body_from(const wire::Values& message, ValueReader& values) {
                    message.unconfirmed(), message.expires_at_ms()};
   if (message.has_group_token()) result.group_token = message.group_token();
   result.revision = message.revision();
+  result.last_expires_at_ms = message.last_expires_at_ms();
   return with_type(std::move(result), message, values);
 }
 

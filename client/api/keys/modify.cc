@@ -62,7 +62,8 @@ Result<PutReceipt> attempt_modification(Store& store, std::string_view key, cons
                              .primary = options.primary,
                              .ttl = options.ttl,
                              .timeout = left,
-                             .scope = options.scope});
+                             .scope = options.scope,
+                             .default_expires_at_ms = read->last_expires_at_ms});
 }
 
 }  // namespace

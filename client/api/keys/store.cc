@@ -26,6 +26,7 @@ Result<ClientRequest> write_request(std::string_view key, WriteChange change, co
   put.read_first = options.read_first;
   put.if_revision = options.if_revision;
   put.scope.scope = options.scope;
+  if (!put.is_delete()) put.default_expires_at_ms = options.default_expires_at_ms;
   if (options.ttl) {
     if (options.ttl->count() <= 0)
       return invalid_argument(cat("key ", display_key(key), ": the ttl must be longer than 0"));

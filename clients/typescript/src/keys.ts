@@ -24,13 +24,21 @@ export async function get(cluster: Cluster, call: Call, key: Bytes, { r, scope }
 
 /** The result has a revision only if the bucket is consistent. */
 export async function getJson(cluster: Cluster, call: Call, key: Bytes, extras: Partial<Request>): Promise<EntryJson> {
+  return (await getWithExpiry(cluster, call, key, extras)).json;
+}
+
+/** `lastExpiry` is absent if one of the values never expires, or if the node runs release 0.7.0. */
+export async function getWithExpiry(
+  cluster: Cluster, call: Call, key: Bytes, extras: Partial<Request>,
+): Promise<{ json: EntryJson; lastExpiry?: string }> {
   const key_b64 = base64url("key", key);
   const query = { key_b64, format: "json", ...extras.query };
   const request: Request = { method: "GET", path: "/v1/kv", query, unqueued: extras.unqueued };
   const { status, headers, json } = await cluster.read<EntryJson>(call, request);
-  if (status !== 404) return json;
+  if (status !== 404) return { json, lastExpiry: headers["ringkv-last-expires-at"]?.toString() };
   const context = headers["ringkv-context"]?.toString();
-  return { key_b64, context, revision: headers.etag ? 0 : undefined, unconfirmed: "ringkv-unconfirmed" in headers };
+  const unconfirmed = "ringkv-unconfirmed" in headers;
+  return { json: { key_b64, context, revision: headers.etag ? 0 : undefined, unconfirmed } };
 }
 
 export function deleteRequest(key: Bytes, options: PutOptions): Request {
@@ -47,8 +55,10 @@ export function deleteRequest(key: Bytes, options: PutOptions): Request {
   };
 }
 
-export function putRequest(key: Bytes, value: Bytes, options: PutOptions): Request {
-  const { path, query, headers } = deleteRequest(writable(key), options);
+/** The value expires at `defaultExpiry` if neither the options nor the bucket have a ttl. */
+export function putRequest(key: Bytes, value: Bytes, options: PutOptions, defaultExpiry?: string): Request {
+  const { path, query, headers: conditions } = deleteRequest(writable(key), options);
+  const headers = { ...conditions, "Ringkv-Default-Expires-At": defaultExpiry };
   const ttl = optional(duration, "ttl", options.ttl);
   return { method: "PUT", path, query: { ttl, ...query }, headers, body: bytesOf("value", value) };
 }

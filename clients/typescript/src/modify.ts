@@ -2,9 +2,9 @@ import type { Call } from "./call";
 import type { Cluster } from "./cluster";
 import { type Bytes, inRange } from "./encoding";
 import { ConditionFailedError, FailedError } from "./errors";
-import { deleteRequest, get, putRequest } from "./keys";
+import { deleteRequest, getWithExpiry, putRequest } from "./keys";
 import type { ModifyOptions } from "./options";
-import { type Entry, type Receipt, receiptOf } from "./results";
+import { Entry, type Receipt, receiptOf } from "./results";
 
 /** The function of `modify` returns this to write nothing. */
 export const KEEP = Symbol("ringkv.KEEP");
@@ -38,9 +38,11 @@ export async function modify(
   cluster: Cluster, call: Call, key: Buffer, modifier: Modifier, options: ModifyOptions,
 ): Promise<Receipt> {
   const attempts = inRange("attempts", options.attempts ?? Infinity, 1);
+  const { r, scope } = options;
   for (let attempt = 1; ; attempt++) {
     const leftBefore = call.left;
-    const entry = await get(cluster, call, key, options);
+    const { json, lastExpiry } = await getWithExpiry(cluster, call, key, { query: { r, scope } });
+    const entry = new Entry(json);
     if (entry.type !== "string") {
       throw new FailedError("INVALID_ARGUMENT", `key '${key.toString()}' holds a ${entry.type}; change it with update`);
     }
@@ -50,7 +52,7 @@ export async function modify(
     if (change === KEEP || (change === DELETE && !entry.found)) return receiptOf(entry);
 
     const settings = { ...options, context: entry.context };
-    const request = change === DELETE ? deleteRequest(key, settings) : putRequest(key, change, settings);
+    const request = change === DELETE ? deleteRequest(key, settings) : putRequest(key, change, settings, lastExpiry);
     try {
       return receiptOf(await cluster.write(call, request));
     } catch (error) {

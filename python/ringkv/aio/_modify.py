@@ -10,8 +10,9 @@ from typing import Any, Union
 
 from .._arguments import Bytes, Duration
 from .._errors import ConditionFailedError
+from .._library import lib
 from .._modify import DELETE, KEEP, Action, new_value_of
-from .._results import Receipt
+from .._results import Receipt, get_result_of
 from ._attempts import Attempts, invalid, resolved
 from ._requests import Requests
 
@@ -38,8 +39,9 @@ async def modify(store: Requests, key: bytes, function: Modifier, attempts: Atte
                  r: int | None, ttl: Duration | None, **options: Any) -> Receipt:
     async def attempt() -> Receipt | ConditionFailedError:
         """Returns the conflict, so that it differs from an exception of the function."""
-        read = await store.get(key, bucket=options["bucket"], r=r, scope=options["scope"],
-                               timeout=attempts.request_timeout())
+        entry = await store._get_entry(key, bucket=options["bucket"], r=r, scope=options["scope"],
+                                       timeout=attempts.request_timeout())
+        read, last_expiry_ms = get_result_of(entry), lib.ringkv_entry_last_expires_at_ms(entry)
         if read.type != "string":
             raise invalid(f"key {key!r} holds a {read.type}, which modify would turn into a string; "
                           "change it with an update")
@@ -49,7 +51,8 @@ async def modify(store: Requests, key: bytes, function: Modifier, attempts: Atte
         if decision is KEEP or (decision is DELETE and not read):
             return Receipt(read.context, "", [], read.revision)
         write = (functools.partial(store.delete, key) if decision is DELETE
-                 else functools.partial(store.put, key, new_value_of(decision), ttl=ttl))
+                 else functools.partial(store._put, key, new_value_of(decision), ttl=ttl,
+                                        default_expires_at_ms=last_expiry_ms))
         try:
             return await attempts.settle(functools.partial(write, context=read.context, **options))
         except ConditionFailedError as conflict:

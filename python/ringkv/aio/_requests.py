@@ -6,7 +6,7 @@ from typing import Any
 
 from .._arguments import Bytes, Durability, Duration, Key, Scope, bytes_of, key_of, string_of
 from .._atomic import Entry, atomic_of, atomic_results_of
-from .._library import lib
+from .._library import Handle, lib
 from .._operations import Operation, operations_of
 from .._results import GetResult, Receipt, UpdateResult, WatchResult, get_result_of, receipt_of, update_result_of
 from .._store import Store as BlockingStore, _request
@@ -21,9 +21,11 @@ class Requests:
 
     async def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
                   timeout: Duration | None = None) -> GetResult:
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
-        key = key_of(key)
-        return get_result_of(await self._queue.call("entry", lib.ringkv_start_get, options, key, len(key)))
+        return get_result_of(await self._get_entry(key, bucket=bucket, r=r, scope=scope, timeout=timeout))
+
+    async def _get_entry(self, key: Key, **settings: object) -> Handle:
+        options, key = _request(**settings), key_of(key)
+        return await self._queue.call("entry", lib.ringkv_start_get, options, key, len(key))
 
     async def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
                      timeout: Duration | None = None) -> bool:
@@ -35,9 +37,12 @@ class Requests:
                   primary: bool = False, ttl: Duration | None = None, operation_id: str | None = None,
                   if_revision: int | None = None, scope: Scope | None = None,
                   timeout: Duration | None = None) -> Receipt:
-        options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
-                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision, scope=scope,
-                           timeout=timeout)
+        return await self._put(key, value, bucket=bucket, context=context, read_first=read_first, w=w,
+                               durability=durability, primary=primary, ttl=ttl, operation_id=operation_id,
+                               if_revision=if_revision, scope=scope, timeout=timeout)
+
+    async def _put(self, key: Key, value: Bytes, **settings: object) -> Receipt:
+        options = _request(**settings)
         key, value = key_of(key), bytes_of("a value", value)
         receipt = await self._queue.call("receipt", lib.ringkv_start_put, options, key, len(key), value, len(value))
         return receipt_of(receipt)

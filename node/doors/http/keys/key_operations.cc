@@ -80,6 +80,8 @@ HttpResponse get_response(const NamedKey& key, KeyOperations::Format format,
   if (got.found()) response.headers.push_back({"Ringkv-Type", std::string(name_of(got.type))});
   if (got.expires_at_ms != 0)
     response.headers.push_back({"Ringkv-Expires-At", std::to_string(got.expires_at_ms)});
+  if (got.last_expires_at_ms != 0)
+    response.headers.push_back({"Ringkv-Last-Expires-At", std::to_string(got.last_expires_at_ms)});
   if (got.unconfirmed) response.headers.push_back({"Ringkv-Unconfirmed", "true"});
   return response;
 }

@@ -1,5 +1,6 @@
 #include "node/doors/http/keys/key_routes.h"
 
+#include <charconv>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -44,6 +45,15 @@ Status read_write_headers(const HttpRequest& request, ClientPut& put) {
     Result<std::string> context = context_from_text(*text);
     if (!context.ok()) return invalid_argument(cat("Ringkv-Context: ", context.status().message()));
     put.context = *std::move(context);
+  }
+  // This is a header because release 0.7.0 ignores an unknown header, but refuses an unknown parameter.
+  if (const std::string* text = request.header("ringkv-default-expires-at")) {
+    const char* const end = text->data() + text->size();
+    const std::from_chars_result parsed = std::from_chars(text->data(), end, put.default_expires_at_ms);
+    if (parsed.ec != std::errc() || parsed.ptr != end) {
+      return invalid_argument(cat("Ringkv-Default-Expires-At: ", display_key(*text),
+                                  " isn't a number of milliseconds since 1970"));
+    }
   }
   return read_shared_write_headers(request, put);
 }

@@ -56,6 +56,26 @@ TEST_F(Modify, WritesTheResultWithTheContextAndTheOptions) {
   EXPECT_EQ(put.ttl_ms, 2000U);
 }
 
+TEST_F(Modify, PassesOnTheLatestExpiry) {
+  const GetResult read{.values = {"a", "b"}, .expires_at_ms = 1000, .last_expires_at_ms = 2000};
+  ScriptedStore store(Replies{{.body = read}, written_});
+
+  EXPECT_TRUE(store.modify("k", join_).ok());
+
+  EXPECT_EQ(store.request<ClientPut>(1).default_expires_at_ms, 2000U);
+  EXPECT_FALSE(store.request<ClientPut>(1).ttl_ms);
+}
+
+// Release 0.7.0 reports only the earliest expiry, which would end the life of the other sibling too soon.
+TEST_F(Modify, SetsNoExpiryIfTheNodeReportsOnlyTheEarliest) {
+  const GetResult read{.values = {"a", "b"}, .expires_at_ms = 1000};
+  ScriptedStore store(Replies{{.body = read}, written_});
+
+  EXPECT_TRUE(store.modify("k", join_).ok());
+
+  EXPECT_EQ(store.request<ClientPut>(1).default_expires_at_ms, 0U);
+}
+
 TEST_F(Modify, RepeatsAnUnknownWriteWithItsIdAndRunsTheFunctionOnce) {
   ScriptedStore store(Replies{read_, unknown_, {.status = unavailable("down")}, written_});
 
