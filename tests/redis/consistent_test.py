@@ -86,11 +86,19 @@ class Watch(ClusterTest):
         for bucket in "0", "db3", "db4":
             self.assertEqual(self.run_all("EXISTS e f", bucket), [0])
 
-    def test_other_buckets_refuse_watch_and_unwatch_and_run_later_transactions(self):
-        watch, unwatch, *rest = self.run_all("WATCH g; UNWATCH; MULTI; INCR g; EXEC", bucket="0")
-        self.assertRegex(watch, "^ERR unsupported command 'WATCH': .* --conflict consistent")
+    def test_other_buckets_refuse_watch_and_the_transaction_that_depends_on_it(self):
+        unwatch, watch, _, _, aborted, *rest = self.run_all(
+            "UNWATCH; WATCH g; MULTI; INCR g; EXEC; MULTI; INCR g; EXEC", bucket="0")
         self.assertRegex(unwatch, "^ERR unsupported command 'UNWATCH': ")
+        self.assertRegex(watch, "^ERR unsupported command 'WATCH': .* --conflict consistent")
+        self.assertRegex(str(aborted), "^EXECABORT .* without WATCH")
         self.assertEqual(rest, ["OK", "QUEUED", [1]])
+        self.assertEqual(self.run_all("WATCH g; UNWATCH; MULTI; INCR g; EXEC", bucket="0")[1:],
+                         ["OK", "OK", "QUEUED", [2]])
+
+    def test_a_watch_without_a_bucket_fails_the_transaction(self):
+        *_, aborted, value = self.run_all("SELECT 16; WATCH lost; SELECT 3; MULTI; INCR lost; EXEC; GET lost")
+        self.assertEqual([aborted, value], ["EXECABORT Transaction discarded because a WATCH has failed.", None])
 
     def test_the_optimistic_locking_of_redis_py_loses_no_update(self):
         def add_one(pipeline):

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <span>
 #include <utility>
 #include <variant>
 
@@ -71,13 +72,16 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   }
   const RespCommand& command = **found;
   if (!command.takes(arguments)) return refuse(&command, resp_error(resp_wrong_arity(command.name)));
-  if (std::optional<RespTask> refusal = refuse_in_this_state(command, arguments)) return *std::move(refusal);
+  std::optional<RespTask> refusal = refuse_in_this_state(command, arguments);
+  if (!refusal && (command.flags & kRespChangesWatch) != 0) refusal = refuse_watch(command);
+  if (refusal) {
+    // A client that pipelines has sent its EXEC before it sees this error.
+    if (command.name == "watch" && !transaction_) session_.watch.on_failed(std::span(arguments).subspan(1));
+    return *std::move(refusal);
+  }
   if (command.is_refused())
     return refuse(&command,
                   resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason)));
-  if ((command.flags & kRespChangesWatch) != 0) {
-    if (std::optional<RespTask> refusal = refuse_watch(command)) return *std::move(refusal);
-  }
   if ((command.flags & kRespNeedsConsistent) != 0 && is_in_other_than_consistent_bucket())
     return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
@@ -148,9 +152,13 @@ std::optional<RespTask> RespDispatcher::refuse_without_login(const RespCommand& 
 // A connection that has brought a watch into another bucket can still end it. As in Redis, a WATCH inside a
 // transaction doesn't abort it.
 std::optional<RespTask> RespDispatcher::refuse_watch(const RespCommand& command) {
-  if (session_.watch.is_empty() && is_in_other_than_consistent_bucket())
+  const bool is_watch = command.name == "watch";
+  const bool has_watch = is_watch ? !session_.watch.watched.empty() : !session_.watch.is_empty();
+  if (!has_watch && is_in_other_than_consistent_bucket())
     return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
-  if (transaction_ && command.name == "watch") return error_task("ERR WATCH inside MULTI is not allowed");
+  if (!is_watch) return std::nullopt;
+  if (transaction_) return error_task("ERR WATCH inside MULTI is not allowed");
+  if (!session_.selection.status().ok()) return error_task(resp_error(session_.selection.status()));
   return std::nullopt;
 }
 
@@ -182,8 +190,11 @@ RespTask RespDispatcher::exec() {
   if (!transaction_) return error_task("ERR EXEC without MULTI");
   if (transaction_->is_aborted())
     return fail_exec("EXECABORT Transaction discarded because of previous errors.");
-  if (session_.watch.has_failed)
-    return fail_exec("EXECABORT Transaction discarded because a WATCH has failed.");
+  if (session_.watch.has_failed) {
+    constexpr std::string_view kRemedy = " Use a consistent bucket, or send the transaction without WATCH.";
+    return fail_exec(cat("EXECABORT Transaction discarded because a WATCH has failed.",
+                         is_in_other_than_consistent_bucket() ? kRemedy : ""));
+  }
   RespTask task;
   task.job = transaction_->take_job();
   task.argument_bytes = held_bytes();

@@ -4,7 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,7 +24,19 @@ struct RespWatchedKey {
 };
 
 struct RespWatch {
+  static size_t hash_of(std::span<const std::string> keys) {
+    size_t sum = 0;
+    for (const std::string& key : keys) sum += std::hash<std::string>()(key);
+    return sum;
+  }
+
   bool is_empty() const { return watched.empty() && !has_failed; }
+
+  void on_failed(std::span<const std::string> keys) {
+    const bool are_only_keys = !has_failed || failed_keys == hash_of(keys);
+    failed_keys = are_only_keys ? std::optional(hash_of(keys)) : std::nullopt;
+    has_failed = true;
+  }
 
   std::vector<RespWatchedKey> watched = {};
   // True if a WATCH has failed. A client that pipelines has sent EXEC before it sees that error. Its EXEC

@@ -29,7 +29,7 @@ class WatchJob final : public RespJob {
     const std::string& bucket = run.session().selection.bucket();
     watched_ = run.session().watch.watched;
     const size_t known = watched_.size();
-    for (const std::string& key : std::span(arguments_).subspan(1)) {
+    for (const std::string& key : keys()) {
       if (Status status = check_key(key); !status.ok()) return status;
       // As in Redis, the first WATCH of a key counts.
       const auto is_same = [&](const RespWatchedKey& one) { return one.is(bucket, key); };
@@ -51,24 +51,15 @@ class WatchJob final : public RespJob {
     if (run.unanswered() > 0) return {};
     RespWatch& watch = run.session().watch;
     watch = {.watched = std::move(watched_),
-             .has_failed = watch.has_failed && watch.failed_keys != hash_of_keys()};
+             .has_failed = watch.has_failed && watch.failed_keys != RespWatch::hash_of(keys())};
     run.out().ok();
     return {};
   }
 
-  void on_failed(RespSession& session) override {
-    RespWatch& watch = session.watch;
-    const bool are_only_keys = !watch.has_failed || watch.failed_keys == hash_of_keys();
-    watch.failed_keys = are_only_keys ? std::optional(hash_of_keys()) : std::nullopt;
-    watch.has_failed = true;
-  }
+  void on_failed(RespSession& session) override { session.watch.on_failed(keys()); }
 
  private:
-  size_t hash_of_keys() const {
-    size_t sum = 0;
-    for (const std::string& key : std::span(arguments_).subspan(1)) sum += std::hash<std::string>()(key);
-    return sum;
-  }
+  std::span<const std::string> keys() const { return std::span(arguments_).subspan(1); }
 
   const RespArguments arguments_;
   std::vector<RespWatchedKey> watched_;  // It replaces the session's list once all revisions are known.
