@@ -87,9 +87,14 @@ class Buckets(PortTest):
                           for bucket in ((), ("--bucket", "db3"), ("--bucket", "brief"))],
                          [b"zero", b"three", b"named"])
 
-    def test_flushall_empties_only_the_numbered_databases(self):
-        self.run_all("SET k v; SELECT 3; SET k v; SELECT brief; SET k v; FLUSHALL")
-        self.assertEqual(self.run_all("GET k; SELECT 3; GET k; SELECT 0; GET k"), [b"v", "OK", None, "OK", None])
+    def test_flushall_empties_the_numbered_databases_and_the_buckets_of_its_connection(self):
+        for choice, kept in (("SELECT 3", b"v"), ("SELECT brief", None), ("CLIENT SETNAME bucket=brief", None),
+                             ("CLIENT SETNAME bucket=brief; SELECT 3", None)):
+            with self.subTest(choice):
+                self.run_all("SELECT 0; SET k v; SELECT 3; SET k v; SELECT brief; SET k v")
+                self.assertEqual(self.run_all(f"{choice}; FLUSHALL")[-1], "OK")
+                self.assertEqual(self.run_all("RESET; GET k; SELECT 3; GET k; SELECT brief; GET k")[1::2],
+                                 [None, None, kept])
 
     def test_the_ttl_of_a_bucket_applies_where_a_key_is_made_or_set_without_one(self):
         self.run_all("SELECT brief; FLUSHDB; SET s v; INCR n; HSET h f v; SADD t a; SET own v EX 9000")

@@ -178,11 +178,22 @@ class FlushJob final : public WalkJob {
       if (ring->find_bucket(resp_bucket_of(database)) != nullptr)
         buckets_left_.push_back(resp_bucket_of(database));
     }
-    return begin(run, {.limit = kFlushPageKeys});
+    buckets_left_.emplace_back();
+    // The named buckets are taken first, so that nothing is deleted if one of them is missing.
+    add_if_named(session.selection.bucket_after_reconnect());
+    add_if_named(session.selection.bucket());
+    return begin_next_bucket(run);
   }
 
  private:
   static constexpr size_t kDeleteTag = 1;
+
+  void add_if_named(const std::string& bucket) {
+    for (int64_t database = 0; database < kRespDatabases; ++database) {
+      if (bucket == resp_bucket_of(database)) return;
+    }
+    if (buckets_left_.back() != bucket) buckets_left_.push_back(bucket);
+  }
 
   // The node checks each delete too, but an empty bucket would have none.
   Status check_rights(const RespSession& session) const {
@@ -211,6 +222,10 @@ class FlushJob final : public WalkJob {
       run.out().ok();
       return {};
     }
+    return begin_next_bucket(run);
+  }
+
+  Status begin_next_bucket(RespRun& run) {
     ClientScan next{.bucket = std::move(buckets_left_.back()), .limit = kFlushPageKeys};
     buckets_left_.pop_back();
     return begin(run, std::move(next));
@@ -254,7 +269,8 @@ RespCommands resp_walk_commands() {
       {"keys", 2, kRespNoKey, kRespReads, make_keys, "Get the keys that match a pattern"},
       {"dbsize", 1, kRespNoKey, kRespReads, make_dbsize, "Count the keys, by walking over all of them"},
       {"flushdb", -1, kRespNoKey, kRespWrites, &make_flush<false>, "Delete all keys of the database"},
-      {"flushall", -1, kRespNoKey, kRespWrites, &make_flush<true>, "Delete all keys of databases 0 to 15"},
+      {"flushall", -1, kRespNoKey, kRespWrites, &make_flush<true>,
+       "Delete all keys of databases 0 to 15 and of this connection's bucket"},
   };
 }
 
