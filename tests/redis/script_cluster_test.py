@@ -97,11 +97,13 @@ class Roles(unittest.TestCase):
         wait_joined(cls.cluster["n1"])
         done(cls.cluster["n1"], "bucket", "create", "db3", "--conflict", "consistent")
         done(cls.cluster["n1"], "bucket", "create", "db4")
+        done(cls.cluster["n1"], "bucket", "create", "db5")
 
-    def connect(self, role, database):
-        file = self.cluster.secrets / f"{role.replace(':', '-').replace('*', 'all')}.json"
+    def connect(self, roles, database):
+        file = self.cluster.secrets / f"{roles.replace(':', '-').replace(' ', '-').replace('*', 'all')}.json"
         if not file.exists():
-            done(self.cluster["n1"], "token", "create", file.stem, "--role", role, "--out", file)
+            flags = (word for role in roles.split() for word in ("--role", role))
+            done(self.cluster["n1"], "token", "create", file.stem, *flags, "--out", file)
         tls = ssl.create_default_context(cafile=self.cluster.ca_file)
         connection = self.enterContext(Connection(self.cluster["n1"].resp_port, tls))
         self.assertEqual(connection.call("AUTH", json.loads(file.read_text())["token"]), "OK")
@@ -143,8 +145,9 @@ class Roles(unittest.TestCase):
 
     def test_a_token_of_another_bucket_can_neither_read_nor_write(self):
         for database, key in self.places():
-            for role in "write:db4", "monitor":
-                stranger = self.connect(role, database)
+            # For a token of only one bucket, database 0 would be that bucket.
+            for roles in "write:db4 write:db5", "monitor":
+                stranger = self.connect(roles, database)
                 for name, script in ("EVAL_RO", self.READ), ("EVAL", self.READ), ("EVAL", ADD_ONE):
                     self.expect_error("NOPERM", stranger.call(name, script, 1, key))
         self.assertEqual(self.connect("write:db4", 4).call("EVAL", ADD_ONE, 1, "own"), 1)

@@ -106,7 +106,7 @@ class Tokens(unittest.TestCase):
 
     def test_a_role_holds_for_its_bucket_only(self):
         writer = self.connect(self.token("shop", "write:db3"))
-        self.assertEqual(writer.call("SELECT", 0), "OK")
+        self.assertEqual(writer.call("SELECT", 4), "OK")
         self.expect_error("NOPERM", writer, "GET k", "SET k v", "SCAN 0", "DBSIZE", "FLUSHDB")
         self.assertEqual(writer.pipeline([["SELECT", 3], ["INCR", "k"], ["FLUSHDB"]]), ["OK", 1, "OK"])
 
@@ -126,6 +126,8 @@ class Tokens(unittest.TestCase):
         for commands, expected in (([shop, admin], b"default"), ([admin, shop], b"db3"),
                                    ([shop, ["AUTH", "wrong"]], b"db3"), ([["AUTH", "wrong"], shop], b"db3"),
                                    ([shop, ["SELECT", 3], admin], b"db3"),
+                                   ([shop, ["SELECT", 4], ["SELECT", 0]], b"db3"),
+                                   ([admin, ["SELECT", 0], shop], b"db3"),
                                    ([admin, ["SELECT", 0], ["RESET"], shop], b"db3")):
             self.assertEqual(self.connect().pipeline([*commands, ["GET", "place"]])[-1], expected, commands)
 
@@ -204,9 +206,11 @@ class OptionalTokens(unittest.TestCase):
         answer = node.kvctl("tls", "enable")
         self.assertEqual(answer.returncode, DONE, answer.stderr)
         with Connection(node.resp_port) as connection:
-            replies = connection.pipeline([["AUTH", "wrong"], ["FLUSHDB"], ["SELECT", 0], ["GET", "k"]])
-        self.assertRegex(replies[1], "^ERR .*AUTH failed")
-        self.assertEqual(replies[3], b"v")
+            replies = connection.pipeline([["AUTH", "wrong"], ["FLUSHDB"], ["SELECT", 0], ["FLUSHDB"], ["RESET"],
+                                           ["GET", "k"]])
+        for reply in replies[1:3]:
+            self.assertRegex(reply, "^ERR .*AUTH failed")
+        self.assertEqual(replies[-1], b"v")
 
 
 if __name__ == "__main__":

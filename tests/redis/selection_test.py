@@ -126,6 +126,13 @@ class ClientNames(unittest.TestCase):
         self.assertEqual(self.run_all(f"GET k; GET k; {NAME}; CLIENT GETNAME"),
                          [b"zero", b"zero", "OK", b"bucket=names"])
 
+    def test_database_0_is_the_bucket_of_the_name(self):
+        for commands, expected in ((NAME, b"named"), (f"{NAME}; SELECT 3", b"named"), (f"{NAME}; SELECT 16", b"named"),
+                                   (f"{NAME}; CLIENT SETNAME web", b"zero"), ("SELECT names", b"zero")):
+            self.assertEqual(self.run_all(f"{commands}; SELECT 0; GET k")[-2:], ["OK", expected], commands)
+        for reply in self.run_all("CLIENT SETNAME bucket=a/b; SELECT 0; GET k"):
+            self.assertRegex(str(reply), "^ERR this connection has no bucket")
+
     def test_a_missing_bucket_works_once_it_is_created(self):
         with Connection(self.node.resp_port) as connection:
             self.assertEqual(connection.call("CLIENT", "SETNAME", "bucket=later"), "OK")

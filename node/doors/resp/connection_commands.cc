@@ -205,6 +205,11 @@ class SelectJob final : public RespJob {
   // The bucket may have been created through another member a moment ago. If this node doesn't know it, a
   // request for it makes the node ask the others.
   Status start(RespRun& run) override {
+    if (bucket_ == resp_bucket_of(0) && !must_exist_) {
+      Status status = run.session().selection.select_database_zero();
+      if (status.ok()) run.out().ok();
+      return status;
+    }
     if (must_exist_ && bucket_ != "NaN") {
       if (Status status = check_lasting_select(run.session(), bucket_); !status.ok()) return status;
     }
@@ -260,7 +265,8 @@ RespCommands resp_connection_commands() {
       {"reset", 1, kNone, kRespBeforeLogin, on_reset, "Make the connection like a new one"},
       {"hello", -1, kNone, kRespBeforeLogin, on_hello, "Choose the version of the protocol"},
       {"auth", -2, kNone, kRespBeforeLogin, on_auth, "Log in with an API token"},
-      {"select", 2, kNone, kRespSelects, make_select, "Use a bucket: 0 is the default one, and 3 is db3"},
+      {"select", 2, kNone, kRespSelects, make_select,
+       "Use a bucket: 3 is db3, and 0 is that of the client name or token, or the default one"},
       {"client", -2, kNone, kRespHasSubcommands, resp_help, "Commands about this connection"},
       {"client|id", 2, kNone, kRespNoFlags, on_client_id, "Get the number of the connection"},
       {"client|setname", 3, kNone, kRespNoFlags, on_client_setname, "Name the connection"},

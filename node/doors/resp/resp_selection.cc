@@ -32,10 +32,11 @@ std::optional<std::string_view> bucket_of_client_name(std::string_view name) {
 
 void RespSelection::on_client_name(std::string_view name) {
   named_bucket_.reset();
+  name_status_ = {};
   const std::optional<std::string_view> bucket = bucket_of_client_name(name);
   if (!bucket) return;
   if (const Status status = check_name("bucket", *bucket); !status.ok()) {
-    status_ = invalid_argument(
+    status_ = name_status_ = invalid_argument(
         cat("this connection has no bucket, because of its client name: ", status.message()));
     follows_token_ = false;
     return;
@@ -50,6 +51,13 @@ void RespSelection::select(std::string bucket) {
   follows_token_ = false;
 }
 
+Status RespSelection::select_database_zero() {
+  bucket_ = bucket_after_reconnect();
+  follows_token_ = !named_bucket_ && name_status_.ok();
+  status_ = follows_token_ ? login_status_ : name_status_;
+  return status_;
+}
+
 void RespSelection::on_select_failed() {
   status_ =
       invalid_argument("this connection has no bucket, because its last SELECT failed: send SELECT again");
@@ -58,15 +66,16 @@ void RespSelection::on_select_failed() {
 
 void RespSelection::on_login(const Principal& principal) {
   token_bucket_ = only_bucket_of(principal).value_or("");
+  login_status_ = {};
   if (!follows_token_) return;
   bucket_ = token_bucket_;
   status_ = {};
 }
 
 void RespSelection::on_first_login_failed() {
-  if (!follows_token_) return;
-  status_ =
-      invalid_argument("this connection has no bucket, because its AUTH failed: send AUTH again, or SELECT");
+  login_status_ = invalid_argument(
+      "this connection has no bucket, because its AUTH failed: send a valid token, or connect without one");
+  if (follows_token_) status_ = login_status_;
 }
 
 }  // namespace ringkv

@@ -24,6 +24,9 @@ class RespSelection {
   const std::string& bucket() const { return bucket_; }
 
   void select(std::string bucket);
+  // Database 0 is the bucket of the client name, else that of the token, else the default bucket. Some
+  // clients send SELECT 0 by themselves. This fails if the name was invalid or the login has failed.
+  Status select_database_zero();
   void on_select_failed();
   // The client name bucket=NAME selects that bucket, even if it doesn't exist. An invalid NAME leaves the
   // connection without a bucket.
@@ -42,6 +45,8 @@ class RespSelection {
   std::optional<std::string> named_bucket_;
   std::string token_bucket_;
   Status status_;
+  Status name_status_;
+  Status login_status_;
   bool follows_token_ = true;
 };
 
