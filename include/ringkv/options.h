@@ -183,7 +183,8 @@ struct Options {
   // that is a wildcard, the host comes from the advertised client address, or else from the peer address.
   std::string advertised_resp_address = {};
   // Refuses a SELECT of a bucket's name from a client that would forget it at a reconnect (docs/redis.md).
-  bool resp_strict_select = false;
+  // If this is false, the node only logs a warning.
+  bool resp_strict_select = true;
 
   // The HTTP port closes a connection that has been idle for this long. It is between 1 s and 24 hours.
   std::chrono::milliseconds http_idle_timeout{60'000};

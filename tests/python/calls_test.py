@@ -224,7 +224,7 @@ class Arguments(TestCase):
 
     def test_a_peer_takes_the_options_of_the_redis_port(self):
         (port,) = free_ports(1)
-        self.open_peer(resp_address=f"127.0.0.1:{port}", advertised_resp_address="kv.test:9", resp_strict_select=True)
+        self.open_peer(resp_address=f"127.0.0.1:{port}", advertised_resp_address="kv.test:9")
         with socket.create_connection(("127.0.0.1", port), WAIT_S) as connection, connection.makefile("rb") as replies:
             connection.sendall(b"SENTINEL GET-MASTER-ADDR-BY-NAME ringkv\r\n"
                                b"CLIENT SETINFO LIB-NAME ioredis\r\nSELECT names\r\nQUIT\r\n")

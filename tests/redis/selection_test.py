@@ -105,7 +105,7 @@ class FailedSelect(unittest.TestCase):
 class ClientNames(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.node = cls.enterClassContext(Node("--resp-strict-select", resp=True))
+        cls.node = cls.enterClassContext(Node(resp=True))
         for bucket in "names", "db3":
             create_bucket(cls.node, bucket)
         assert cls.run_all("SET k zero; SELECT 3; SET k three; SELECT names; SET k named") == ["OK"] * 5
@@ -150,7 +150,7 @@ class ClientNames(unittest.TestCase):
     def test_strict_select_refuses_what_ioredis_would_forget(self):
         for before in "PING", "CLIENT SETNAME bucket=db3", f"{NAME}; CLIENT SETNAME web":
             *_, refusal, read = self.run_all(f"{IOREDIS}; {before}; SELECT names; GET k")
-            self.assertRegex(refusal, f"^ERR .*{ADVICE}")
+            self.assertRegex(refusal, f"^ERR .*{ADVICE}.*--resp-strict-select=false")
             self.assertRegex(read, NO_BUCKET)
 
     def test_strict_select_allows_what_lasts(self):
@@ -160,7 +160,7 @@ class ClientNames(unittest.TestCase):
             self.assertEqual(self.run_all(commands)[-1], "OK", commands)
 
     def test_without_strict_select_the_node_only_warns(self):
-        with Node(resp=True) as node, Connection(node.resp_port) as connection:
+        with Node("--resp-strict-select=false", resp=True) as node, Connection(node.resp_port) as connection:
             create_bucket(node, "names")
             self.assertEqual(run_all(connection, f"{IOREDIS}; SELECT names; SELECT names; SET k v"), ["OK"] * 4)
             self.assertEqual(dump(node, "--bucket", "names"), {"k": {"v"}})

@@ -82,7 +82,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
                                                                      {"tls-domain", "kv.example"},
                                                                      {"resp", "127.0.0.1"},
                                                                      {"resp-cross-key", "true"},
-                                                                     {"resp-strict-select", "true"},
+                                                                     {"resp-strict-select", "false"},
                                                                      {"advertise-resp", "h"},
                                                                      {"audit-file", "a"},
                                                                      {"audit-data", "true"},
@@ -107,7 +107,7 @@ TEST_F(SettingsTest, AFileSetsEverySettingThatPrintConfigPrints) {
   EXPECT_EQ(again->options.http_hosts, (std::vector<std::string>{"a.example", "b"}));
   EXPECT_EQ(again->options.resp_address, "127.0.0.1:7402");
   EXPECT_TRUE(again->options.resp_cross_key);
-  EXPECT_TRUE(again->options.resp_strict_select);
+  EXPECT_FALSE(again->options.resp_strict_select);
   EXPECT_EQ(again->options.advertised_resp_address, "h:7402");
   EXPECT_EQ(again->options.overload.queue_delay.count(), 0);
   EXPECT_EQ(again->options.overload.slow_after, std::chrono::seconds(2));

@@ -200,9 +200,9 @@ const std::vector<Setting>& all_settings() {
           "In a consistent bucket, both are atomic and need no setting.",
           [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
       switch_setting("resp-strict-select",
-                     "Refuse a SELECT that ioredis would forget at a reconnect\n"
-                     "Without this setting, the node only logs a warning. The client name bucket=NAME "
-                     "selects a bucket safely.",
+                     "Refuse a SELECT that ioredis would forget at a reconnect (default: on)\n"
+                     "With --resp-strict-select=false, the node only logs a warning. The client name "
+                     "bucket=NAME selects a bucket that ioredis keeps.",
                      [](Settings& settings) -> bool& { return settings.options.resp_strict_select; }),
       address_setting({"advertise-peer", "HOST:PORT",
                        "Address that other nodes connect to (default: same as --peer)\n"

@@ -188,7 +188,8 @@ Status check_lasting_select(RespSession& session, const std::string& bucket) {
           " when it reconnects, and then uses another bucket: give it the option connectionName: \"bucket=",
           bucket, "\"");
   RespPort& port = session.port;
-  if (port.settings.strict_select) return invalid_argument(why);
+  if (port.settings.strict_select)
+    return invalid_argument(cat(why, ", or start the node with --resp-strict-select=false"));
   if (const Time now = port.node.clock.now(); now >= port.next_select_warning) {
     port.next_select_warning = now + std::chrono::minutes(1);
     port.node.log.warning("node", cat("Redis client ", session.remote.address, ": ", why));

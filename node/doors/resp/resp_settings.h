@@ -30,7 +30,7 @@ struct RespSettings {
   std::function<std::string()> why_not_ready = [] { return std::string(); };
   RespPrograms* programs = nullptr;  // Scripts need this object. It outlives the port.
   SlowLog* slow_log = nullptr;       // The log outlives the port.
-  bool strict_select = false;        // as Options::resp_strict_select
+  bool strict_select = true;         // as Options::resp_strict_select
   // Returns the Redis address that this node advertises.
   std::function<std::string()> own_address = [] { return std::string(); };
   std::function<SentinelView()> sentinel_view = [] { return SentinelView(); };
