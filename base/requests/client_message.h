@@ -39,6 +39,8 @@ struct ClientRequest {
   std::optional<Time> arrived_at = {};
   // Only within a process. It names the kinds in wait_requests.h, and the connection of an HTTP write.
   WaitName wait_name = {};
+  // Only within a process. The port takes a missing bucket for an empty one, so that error is no failure.
+  bool bucket_may_be_missing = false;
 };
 
 struct ClientReplyKinds {

@@ -102,6 +102,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
   tracked.arrived_at = ticket.arrived_at;
   tracked.waited = {};
   tracked.run_keys = 0;
+  tracked.bucket_may_be_missing = request.bucket_may_be_missing;
   tracked.stage = Stage::kNotStarted;
   const auto describe = [&](const auto& body, std::string_view operation, std::string_view key,
                             size_t bytes) {
@@ -345,7 +346,9 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
   // Quick failures say nothing about the cluster's capacity.
   if (reply.status.ok() || reply.status.code() == StatusCode::kConditionFailed)
     window_.on_success(tracked.weight, tracked.arrived_at + tracked.waited, tracked.delay, now);
-  if (parts_.slow_log.wants(reply.status.code(), now - tracked.arrived_at)) log(tracked, reply, now);
+  const bool is_miss = tracked.bucket_may_be_missing && reply.status.reason() == StatusReason::kNoSuchBucket;
+  if (!is_miss && parts_.slow_log.wants(reply.status.code(), now - tracked.arrived_at))
+    log(tracked, reply, now);
   const Duration waited = tracked.waited;
   if (spares_.size() < kSpareEntriesMax) spares_.push_back(std::move(ended));
   advance();

@@ -101,6 +101,7 @@ class AdmissionGate final : public AdmissionPlaces {
     RequestNote note;
     size_t bytes = 0;
     size_t run_keys = 0;
+    bool bucket_may_be_missing = false;
     // These two name the connection of a write. For other requests, the connection is zero.
     ListenerId door = kNoListener;
     uint64_t connection = 0;

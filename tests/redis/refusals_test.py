@@ -90,6 +90,12 @@ class Databases(WithNode):
         self.assertEqual((self.buckets()["db3"], self.buckets()["db4"]), (expected, expected))
         wait_until(lambda: "created the bucket db3 for the first write" in self.node.err(), "the line in the log")
 
+    def test_a_miss_in_an_empty_database_is_no_failure(self):
+        self.kvctl("bucket", "create", "db5")
+        self.kvctl("bucket", "drop", "db5", "--yes")
+        self.send("SELECT 3; GET k; EXISTS k; MGET a b; SCAN 0; DBSIZE; SELECT 5; GET dropped")
+        self.assertEqual([entry.get("key") for entry in self.node.json("slow", "--failed")["requests"]], ["dropped"])
+
     def test_a_dropped_database_is_not_created_again(self):
         self.kvctl("bucket", "create", "db5", "--conflict", "consistent")
         self.kvctl("bucket", "drop", "db5", "--yes")

@@ -53,6 +53,7 @@ bool MissingDatabases::holds_back(RespRequest& request) {
   if (bucket == nullptr || request.has_awaited_bucket || !may_create(*bucket)) return false;
   if (!std::holds_alternative<ClientPut>(request.request.body)) {
     empty_replies_.emplace(request.number, empty_reply_to(request.request));
+    request.request.bucket_may_be_missing = true;
     return false;
   }
   if (writes_.empty()) {
