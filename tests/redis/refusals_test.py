@@ -42,6 +42,14 @@ class Refusals(WithNode):
         wait_until(lambda: "refused LPUSH in the default bucket 200 times" in self.node.err(), "the line in the log")
         self.assertLessEqual(self.node.err().count("refused LPUSH"), 2)
 
+    def test_the_probes_of_client_libraries_are_refused_without_a_report(self):
+        for reply in self.send("CLIENT MAINT_NOTIFICATIONS ON; CLIENT CAPA redirect; CLUSTER NODES; cluster info;"
+                               "LATENCY LATEST; LATENCY HISTOGRAM; MODULE LIST; SUBSCRIBE __Booksleeve_MasterChanged"):
+            self.assertRegex(reply, "^ERR (unknown|unsupported)")
+        self.assertEqual((warnings_of(self.node), self.node.json("slow", "--failed")["requests"]), ("", []))
+        self.send("CLUSTER SLOTS")
+        self.assertIn("refused CLUSTER", warnings_of(self.node))
+
     def test_refusals_inside_scripts_count_even_if_the_script_catches_them(self):
         self.kvctl("bucket", "create", "db1", "--conflict", "consistent")
         for script in ("return redis.call('zadd', KEYS[1], 1, 'a')", "redis.pcall('lpush', KEYS[1], 1) return 1",

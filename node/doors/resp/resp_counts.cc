@@ -49,7 +49,7 @@ void resp_warn_if_refusal(const RespSession& session, std::string_view error, st
 }
 
 void resp_check_reply(const RespSession& session, const RespCall& call, std::string_view reply) {
-  if (!reply.starts_with('-')) return;
+  if (!reply.starts_with('-') || resp_is_probe(call.arguments)) return;
   // A command that has run as a program keeps only its key.
   std::string_view key =
       call.arguments.size() == 1 ? std::string_view(call.arguments[0]) : std::string_view();

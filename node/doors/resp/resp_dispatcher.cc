@@ -14,6 +14,7 @@
 #include "node/doors/resp/command_table.h"
 #include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/resp_errors.h"
+#include "node/doors/resp/resp_refusals.h"
 #include "node/doors/resp/scripts/script_commands.h"
 
 namespace ringkv {
@@ -64,6 +65,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   const Result<const RespCommand*> found = resp_command_of(arguments);
   if (!found.ok()) {
     if (is_from_browser(arguments[0])) return {.then = RespTask::Then::kIsBrowser};
+    if (!transaction_ && resp_is_probe(arguments)) return error_task(resp_error(found.status()));
     std::string name(resp_shown(arguments[0]));
     if (arguments.size() > 1 && find_resp_command(name) != nullptr)
       name += cat(" ", resp_shown(arguments[1]));
@@ -79,9 +81,11 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
     if (command.name == "watch" && !transaction_) session_.watch.on_failed(std::span(arguments).subspan(1));
     return *std::move(refusal);
   }
-  if (command.is_refused())
-    return refuse(&command,
-                  resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason)));
+  if (command.is_refused()) {
+    const std::string error =
+        resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason));
+    return !transaction_ && resp_is_probe(arguments) ? error_task(error) : refuse(&command, error);
+  }
   if ((command.flags & kRespNeedsConsistent) != 0 && is_in_other_than_consistent_bucket())
     return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);

@@ -78,6 +78,17 @@ std::optional<RespRefusalFound> unsupported_command_in(std::string_view rest, st
 
 }  // namespace
 
+bool resp_is_probe(std::span<const std::string> arguments) {
+  constexpr std::array<std::string_view, 8> kProbes = {
+      "client capa",       "client maint_notifications",
+      "cluster info",      "cluster nodes",
+      "latency histogram", "latency latest",
+      "module list",       "subscribe __booksleeve_masterchanged"};
+  if (arguments.size() < 2) return false;
+  const std::string words = lower_case(cat(resp_shown(arguments[0]), " ", resp_shown(arguments[1])));
+  return std::find(kProbes.begin(), kProbes.end(), words) != kProbes.end();
+}
+
 std::optional<RespRefusalFound> resp_refusal_in(std::string_view error, std::string_view command,
                                                 std::string_view key) {
   error = error.substr(0, std::min(error.find('\r'), kErrorBytesReadMax));

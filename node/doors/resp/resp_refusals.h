@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -20,5 +21,9 @@ struct RespRefusalFound {
 // `command` is the name of the command that has got the error, and `key` is its first key. Both may be empty.
 std::optional<RespRefusalFound> resp_refusal_in(std::string_view error, std::string_view command,
                                                 std::string_view key);
+
+// Returns true for a command that client libraries and exporters send by themselves, to learn what a server
+// offers. They go on after an error, so the operator need not hear of it.
+bool resp_is_probe(std::span<const std::string> arguments);
 
 }  // namespace ringkv

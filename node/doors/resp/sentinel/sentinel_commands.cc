@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
 #include "node/doors/resp/resp_counts.h"
+#include "node/doors/resp/resp_refusals.h"
 #include "node/doors/resp/sentinel/candidates.h"
 #include "util/address.h"
 
@@ -102,7 +103,7 @@ template <Subscribed kKind>
 void on_subscribe(const RespArguments& arguments, RespSession& session, RespWriter& out) {
   const std::span<const std::string> names(arguments.data() + 1, arguments.size() - 1);
   if (!std::all_of(names.begin(), names.end(), names_sentinel_events)) {
-    resp_count_refused(session, lower_case(arguments[0]), arguments[1]);
+    if (!resp_is_probe(arguments)) resp_count_refused(session, lower_case(arguments[0]), arguments[1]);
     return out.error(resp_error(resp_unsupported(
         lower_case(arguments[0]), "ringkv has no publish and subscribe, except for the events of Sentinel")));
   }
