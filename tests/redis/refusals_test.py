@@ -110,6 +110,15 @@ class Databases(WithNode):
         self.assertRegex(self.send("SELECT 5; SET k v")[1], "^ERR .*no bucket 'db5'")
         self.assertIn("`kvctl bucket create` creates it", warnings_of(self.node))
 
+    def test_a_refused_command_creates_no_database(self):
+        for command in "INCRBYFLOAT k 1.5", "HINCRBYFLOAT k f 1.5", "SPOP k", "MSETNX a 1 b 2", "WATCH k", "RENAME a b":
+            for commands in command, f"MULTI; {command}; EXEC":
+                with self.subTest(commands):
+                    self.assertIn("ERR", str(self.send(f"RESET; SELECT 2; {commands}")))
+                    self.assertEqual(list(self.buckets()), [""])
+        self.kvctl("bucket", "create", "db2", "--conflict", "consistent")
+        self.assertEqual(self.send("INCRBYFLOAT k 1.5"), [b"1.5"])
+
     def test_info_has_what_programs_and_exporters_read(self):
         self.send("SET k v; GET k; GET absent; EXISTS absent; NOSUCH")
         lines = self.connection.call("INFO").decode().splitlines()

@@ -42,15 +42,16 @@ BucketInfo like_default_bucket(const RingDescription& ring, const std::string& n
 
 }  // namespace
 
-bool MissingDatabases::may_create(const std::string& bucket) const {
-  const RingDescription* ring = bucket.starts_with("db") ? session_.port.settings.ring() : nullptr;
+bool resp_may_create_database(const RespSession& session, const std::string& bucket) {
+  const RingDescription* ring = bucket.starts_with("db") ? session.port.settings.ring() : nullptr;
   return ring != nullptr && ring->find_bucket(bucket) == nullptr && is_numbered_database(bucket) &&
-         session_.caller->principal.has(Role::kAdmin) && !may_have_been_dropped(*ring, bucket);
+         session.caller->principal.has(Role::kAdmin) && !may_have_been_dropped(*ring, bucket);
 }
 
 bool MissingDatabases::holds_back(RespRequest& request) {
   const std::string* bucket = bucket_of_data_request(request.request);
-  if (bucket == nullptr || request.has_awaited_bucket || !may_create(*bucket)) return false;
+  if (bucket == nullptr || request.has_awaited_bucket || !resp_may_create_database(session_, *bucket))
+    return false;
   if (!std::holds_alternative<ClientPut>(request.request.body)) {
     empty_replies_.emplace(request.number, empty_reply_to(request.request));
     request.request.bucket_may_be_missing = true;

@@ -17,6 +17,9 @@
 
 namespace ringkv {
 
+// Returns true if a write of this session would create the bucket. The session must have logged in.
+bool resp_may_create_database(const RespSession& session, const std::string& bucket);
+
 class MissingDatabases {
  public:
   // No run has this number.
@@ -34,7 +37,6 @@ class MissingDatabases {
   std::optional<ClientReply> replace(uint64_t request, const ClientReply& reply);
 
  private:
-  bool may_create(const std::string& bucket) const;
   ClientReply empty_reply_to(const ClientRequest& request) const;
 
   const RespSession& session_;

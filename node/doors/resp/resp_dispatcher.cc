@@ -12,6 +12,7 @@
 #include "node/doors/resp/atomic/atomic_job.h"
 #include "node/doors/resp/atomic/atomic_scope.h"
 #include "node/doors/resp/command_table.h"
+#include "node/doors/resp/missing_databases.h"
 #include "node/doors/resp/resp_counts.h"
 #include "node/doors/resp/resp_errors.h"
 #include "node/doors/resp/resp_refusals.h"
@@ -86,7 +87,8 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
         resp_error(resp_unsupported(command.name, std::get<RespRefusal>(command.action).reason));
     return !transaction_ && resp_is_probe(arguments) ? error_task(error) : refuse(&command, error);
   }
-  if ((command.flags & kRespNeedsConsistent) != 0 && is_in_other_than_consistent_bucket())
+  if ((command.flags & kRespNeedsConsistent) != 0 &&
+      (is_in_other_than_consistent_bucket() || would_create_database()))
     return refuse(&command, resp_error(resp_needs_consistent_bucket(command.name)));
   if (const auto* action = std::get_if<RespControl>(&command.action)) return control(*action);
   if (transaction_ && command.name == "reset") transaction_.reset();
@@ -170,6 +172,12 @@ std::optional<RespTask> RespDispatcher::refuse_watch(const RespCommand& command)
 bool RespDispatcher::is_in_other_than_consistent_bucket() const {
   return session_.selection.status().ok() && !(transaction_ && transaction_->has_select()) &&
          is_known_to_refuse_conditions(session_.port.settings.ring, session_.selection.bucket());
+}
+
+// The bucket that a write creates is never consistent.
+bool RespDispatcher::would_create_database() const {
+  return session_.selection.status().ok() && !(transaction_ && transaction_->has_select()) &&
+         resp_may_create_database(session_, session_.selection.bucket());
 }
 
 RespTask RespDispatcher::control(RespControl control) {

@@ -44,6 +44,7 @@ class RespDispatcher {
   std::optional<RespTask> refuse_without_login(const RespCommand& command);
   std::optional<RespTask> refuse_watch(const RespCommand& command);
   bool is_in_other_than_consistent_bucket() const;
+  bool would_create_database() const;
   RespTask control(RespControl control);
   RespTask exec();
   void end_transaction();
