@@ -92,7 +92,7 @@ class EveryMetric(unittest.TestCase):
         wait_until(have_moved, f"{names} to move")
 
     def redis_commands(self):
-        with Node(http=True, resp=True) as node, connect_to(node.resp_address) as connection:
+        with Node("--resp-cross-key", http=True, resp=True) as node, connect_to(node.resp_address) as connection:
             done(node.kvctl("bucket", "create", "db1", "--conflict", "consistent"))
             connection.sendall(b"NONSENSE\r\nSELECT 1\r\nMSET %s\r\n" % b" ".join(b"%d" % word for word in range(202)))
             self.see([node], "resp_refused_commands_total{(unknown)}", "resp_non_atomic_commands_total{mset}")

@@ -145,7 +145,8 @@ class Atomic(unittest.TestCase):
                     self.transact(self.client, ["EXISTS", *keys])]
 
         self.assertEqual(replies(100), [1, 100, "OK", 100, [0]])
-        self.assertEqual([str(reply).split()[0] for reply in replies(101)], ["ERR", "ERR", "OK", "101", "EXECABORT"])
+        self.assertEqual([str(reply).split()[0] for reply in replies(101)], ["ERR", "ERR", "ERR", "0", "EXECABORT"])
+        self.assertRegex(replies(101)[2], "^ERR unsupported command 'MSET': .*100 keys.*--resp-cross-key")
 
     def test_other_buckets_refuse_msetnx_and_renamenx(self):
         self.assertEqual(self.client.call("SELECT", 0), "OK")
@@ -167,7 +168,9 @@ class LargeValues(unittest.TestCase):
         node = self.enterContext(Node(resp=True))
         self.assertEqual(node.kvctl("bucket", "create", "db3", "--conflict", "consistent").returncode, DONE)
         client, value = self.enterContext(Connection(node.resp_port)), b"v" * (9 << 20)
-        self.assertEqual(client.pipeline([["SELECT", 3], ["MSET", "a", value, "b", value]]), ["OK", "OK"])
+        refusal = self.last_reply(client, ["SELECT", 3], ["MSET", "a", value, "b", value])
+        self.assertRegex(refusal, "^ERR unsupported command 'MSET'.*--resp-cross-key")
+        self.assertEqual(client.pipeline([["SET", "a", value, "NX"], ["SET", "b", value, "NX"]]), ["OK", "OK"])
         refusal = self.last_reply(client, ["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1], ["EXEC"])
         self.assertRegex(refusal, "^ERR unsupported .*--resp-cross-key")
         self.assertEqual(self.last_reply(client, ["DEL", "a", "b", "c"]), 2)

@@ -29,7 +29,14 @@ class Reports(unittest.TestCase):
     def test_only_a_consistent_bucket_counts_commands_that_are_too_large_to_be_atomic(self):
         fitting, large = (" ".join(map(str, range(2 * keys))) for keys in (100, 101))
         self.send(f"MSET {large}; SELECT 1; MSET {fitting}; MSET k 1 k 2; MGET {large}; MSET {large}; DEL {large}")
-        self.assertEqual(self.counts("resp.non_atomic."), {"mset": 1, "del": 1})
+        self.assertEqual(self.counts("resp.non_atomic."), {"del": 1})
+
+    def test_cross_key_lets_a_large_mset_run_key_by_key(self):
+        self.node.end()
+        self.node.start("--resp-cross-key")
+        with Connection(self.node.resp_port) as connection:
+            self.assertEqual(connection.pipeline([["SELECT", 1], ["MSET", *range(202)], ["DBSIZE"]]), ["OK", "OK", 101])
+        self.assertEqual(self.counts("resp.non_atomic."), {"mset": 1})
 
     def test_info_counts_the_keys_of_each_database(self):
         self.send("MSET a 1 b 2; SETEX c 1000 3; SELECT 1; SET a 1")

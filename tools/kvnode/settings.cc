@@ -197,7 +197,8 @@ const std::vector<Setting>& all_settings() {
           "Allow RENAME, and MULTI over several keys, on the Redis port\n"
           "The node carries them out key by key, so they are not atomic: other clients can see a part of "
           "the change, and a failure can leave a part of it behind. Without this setting, both are refused. "
-          "In a consistent bucket, both are atomic and need no setting.",
+          "In a consistent bucket, both are atomic and need no setting. There, the setting also allows "
+          "commands on several keys that are too large to be atomic.",
           [](Settings& settings) -> bool& { return settings.options.resp_cross_key; }),
       switch_setting("resp-strict-select",
                      "Refuse a SELECT that ioredis would forget at a reconnect (default: on)\n"

@@ -96,11 +96,12 @@ enum RespFlag : uint16_t {
   kRespWrites = 2,
   kRespBeforeLogin = 4,  // The command needs no login, and is never queued in a transaction.
   kRespHasSubcommands = 8,
-  kRespSelects = 32,           // Any failure of the command leaves its connection without a bucket.
-  kRespChangesWatch = 64,      // The command needs a consistent bucket, and delays all later commands.
-  kRespNeedsConsistent = 128,  // This RespAtOwner command is refused outside consistent buckets.
-  kRespRunsFirst = 256,        // This RespLocal command doesn't wait for its transaction's requests.
-  kRespSubscribes = 512,       // The command has several replies, so it is refused in a transaction.
+  kRespSelects = 32,            // Any failure of the command leaves its connection without a bucket.
+  kRespChangesWatch = 64,       // The command needs a consistent bucket, and delays all later commands.
+  kRespNeedsConsistent = 128,   // This RespAtOwner command is refused outside consistent buckets.
+  kRespRunsFirst = 256,         // This RespLocal command doesn't wait for its transaction's requests.
+  kRespSubscribes = 512,        // The command has several replies, so it is refused in a transaction.
+  kRespAtomicOrRefused = 1024,  // In a consistent bucket, only --resp-cross-key lets it run key by key.
 };
 
 struct RespCommand {

@@ -36,7 +36,7 @@ bool sets_name_of_bucket(const RespCommand& command, const RespArguments& argume
 }
 
 std::unique_ptr<RespJob> atomic_job_of(RespCall call, const RespSession& session) {
-  AtomicCalls work{.refusal = resp_check_key_by_key(call, session.port.settings)};
+  AtomicCalls work{.refusal = resp_check_key_by_key(call, session)};
   work.calls.push_back(std::move(call));
   work.key_by_key = [&session](std::vector<RespCall> calls) {
     return resp_job_of(std::move(calls.front()), session.selection);
@@ -96,7 +96,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   if (transaction_) return queue(std::move(call));
   const bool is_atomic = resp_is_atomic_write(call, session_);
   if (!is_atomic) {
-    if (const Status status = resp_check_key_by_key(call, session_.port.settings); !status.ok())
+    if (const Status status = resp_check_key_by_key(call, session_); !status.ok())
       return refuse(&command,
                     resp_error(session_.selection.status().ok() ? status : session_.selection.status()));
   }

@@ -110,7 +110,7 @@ Status RespTransaction::queue(RespCall call) {
 }
 
 Status RespTransaction::check_key_by_key(const RespCall& call) {
-  if (Status status = resp_check_key_by_key(call, session_.port.settings); !status.ok()) return status;
+  if (Status status = resp_check_key_by_key(call, session_); !status.ok()) return status;
   if (!session_.watch.watched.empty()) return check_watched_key(call);
   if (session_.port.settings.cross_key) return {};
   bool is_on_one_key = !has_own_job(call);

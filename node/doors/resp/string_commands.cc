@@ -213,7 +213,7 @@ RespCommands resp_string_commands() {
       {"psetex", 4, kOne, kRespWrites, On{on_psetex, resp_reply_ok}, "Set a string for some milliseconds"},
       {"setnx", 3, kOne, kRespWrites, On{on_setnx, resp_reply_number},
        "Set a new key; exact only in a consistent bucket"},
-      {"mset", -3, {1, -1, 2}, kRespWrites, On{on_mset, resp_reply_ok}, "Set strings"},
+      {"mset", -3, {1, -1, 2}, kRespWrites | kRespAtomicOrRefused, On{on_mset, resp_reply_ok}, "Set strings"},
       {"msetnx", -3, {1, -1, 2}, kRespWrites, kRespOnlyAtomic, "Set keys if all are new", run_msetnx},
       {"getset", 3, kOne, kRespWrites, On{on_getset, reply_string}, "Set a string and get the old one"},
       {"getdel", 2, kOne, kRespWrites, On{on_getdel, reply_string}, "Get a string and delete it"},

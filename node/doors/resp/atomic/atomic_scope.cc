@@ -8,6 +8,20 @@
 #include "ringkv/atomic.h"
 
 namespace ringkv {
+namespace {
+
+bool must_be_atomic(const RespCall& call, const RespSession& session) {
+  if ((call.command->flags & kRespAtomicOrRefused) == 0) return false;
+  const BucketDescription* bucket = session.known_bucket();
+  if (bucket == nullptr || !bucket->is_consistent()) return false;
+  bool has_several_keys = false;
+  call.for_each_key([&](size_t place) {
+    has_several_keys = has_several_keys || call.arguments[place] != call.arguments[1];
+  });
+  return has_several_keys;
+}
+
+}  // namespace
 
 void AtomicScope::add_key(const std::string& bucket, const std::string& key) {
   if (is_possible_ && keys_.emplace(bucket, key).second) key_bytes_ += key.size();
@@ -41,8 +55,8 @@ bool resp_is_atomic_write(const RespCall& call, const RespSession& session) {
   return scope.is_atomic_write();
 }
 
-Status resp_check_key_by_key(const RespCall& call, const RespSettings& settings) {
-  if (!resp_needs_copies(call)) return {};
+Status resp_check_key_by_key(const RespCall& call, const RespSession& session) {
+  if (!resp_needs_copies(call) && !must_be_atomic(call, session)) return {};
   const RespCommand& command = *call.command;
   if (const auto* refusal = std::get_if<RespRefusal>(&command.action))
     return resp_unsupported(command.name, refusal->reason);
@@ -50,7 +64,7 @@ Status resp_check_key_by_key(const RespCall& call, const RespSettings& settings)
     return resp_unsupported(command.name, cat("a script can use only one key, or ", kRespAtomicLimits,
                                               ", and it was given ", RespScript::key_count(call.arguments)));
   }
-  if (settings.cross_key) return {};
+  if (session.port.settings.cross_key) return {};
   return resp_unsupported(command.name, cat("it is atomic only on ", kRespAtomicLimits,
                                             "; a node with --resp-cross-key carries it out key by key"));
 }

@@ -35,6 +35,6 @@ bool resp_needs_copies(const RespCall& call);
 // Returns true if a command outside a transaction must run as an atomic write.
 bool resp_is_atomic_write(const RespCall& call, const RespSession& session);
 // Fails if the port refuses the command when it is not part of an atomic write.
-Status resp_check_key_by_key(const RespCall& call, const RespSettings& settings);
+Status resp_check_key_by_key(const RespCall& call, const RespSession& session);
 
 }  // namespace ringkv
