@@ -54,6 +54,30 @@ class Atomic(unittest.TestCase):
 
         self.race(write_and_read)
 
+    def test_mget_and_exists_see_no_part_of_an_atomic_write(self):
+        keys = list("abcdefghij")
+        self.assertEqual(self.client.call("MSET", *(word for key in keys for word in (key, "first"))), "OK")
+
+        def write_or_read(client, number):
+            for turn in range(5 * ROUNDS):
+                if number == 0 and turn % 3 == 2:
+                    self.assertEqual(client.call("DEL", *keys), len(keys))
+                elif number == 0:
+                    self.assertEqual(client.call("MSET", *(word for key in keys for word in (key, turn))), "OK")
+                elif number == 1:
+                    values = client.call("MGET", *keys)
+                    self.assertEqual(len(set(values)), 1, values)
+                elif number == 2:
+                    self.assertIn(client.call("EXISTS", *keys), (0, len(keys)))
+
+        self.race(write_or_read)
+
+    def test_a_read_of_more_than_100_keys_is_refused(self):
+        self.assertEqual(self.client.call("MGET", *range(100)), [None] * 100)
+        for name in "MGET", "EXISTS", "TOUCH":
+            self.assertRegex(str(self.client.call(name, *range(101))),
+                             f"^ERR unsupported command '{name}': .*100 keys.*--resp-cross-key")
+
     def test_transfers_by_multi_watch_and_script_keep_the_sum_and_lose_nothing(self):
         script = """local a, b = redis.call('GET', KEYS[1]) - 1, redis.call('GET', KEYS[2]) + 1
                     redis.call('MSET', KEYS[1], a, KEYS[2], b) return {a, b}"""

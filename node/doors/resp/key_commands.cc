@@ -158,8 +158,10 @@ RespCommands resp_key_commands() {
   return {
       {"del", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
       {"unlink", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
-      {"exists", -2, kRespAllKeys, kRespReads, count_keys, "Count the given keys that exist"},
-      {"touch", -2, kRespAllKeys, kRespReads, count_keys, "Count the given keys that exist"},
+      {"exists", -2, kRespAllKeys, kRespReads | kRespAtomicOrRefused, count_keys,
+       "Count the given keys that exist"},
+      {"touch", -2, kRespAllKeys, kRespReads | kRespAtomicOrRefused, count_keys,
+       "Count the given keys that exist"},
       {"type", 2, kOne, kRespReads, On{resp_read_key, reply_type}, "Get the type of a key"},
       {"rename", 3, {1, 2, 1}, kRespWrites, make_rename, "Rename a key", run_rename<false>},
       {"renamenx", 3, {1, 2, 1}, kRespWrites, kRespOnlyAtomic, "Rename to a new key", run_rename<true>},

@@ -47,9 +47,9 @@ bool resp_needs_copies(const RespCall& call) {
 }
 
 bool resp_is_atomic_write(const RespCall& call, const RespSession& session) {
-  const bool may_write_several =
-      (call.command->flags & kRespWrites) != 0 && call.command->keys.last < 0 && call.arguments.size() > 2;
-  if (!may_write_several && !resp_needs_copies(call)) return false;
+  const bool may_use_several = (call.command->flags & (kRespWrites | kRespAtomicOrRefused)) != 0 &&
+                               call.command->keys.last < 0 && call.arguments.size() > 2;
+  if (!may_use_several && !resp_needs_copies(call)) return false;
   AtomicScope scope;
   scope.add(call, session);
   return scope.is_atomic_write();
