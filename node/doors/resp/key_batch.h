@@ -44,6 +44,8 @@ class KeyBatch final : public RespJob, public AtomicBatch {
 
   Status start(RespRun& run) override;
   Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override;
+  bool can_repeat(size_t tag) const override { return tag < keys_.size() && !keys_[tag].writes; }
+  void repeat(RespRun& run, size_t tag) override { submit(run, tag); }
 
   Result<Entries> first_entries(RespRun& run) override;
   Result<Entries> second_entries(RespRun& run, std::vector<Outcome> outcomes) override;

@@ -18,6 +18,8 @@ constexpr int kRespCommandsPerTurnMax = 1024;
 constexpr size_t kRespRunsMax = 1024;
 constexpr size_t kRespRunsBytesMax = size_t{8} << 20;
 constexpr size_t kRespRunsBytesWhenShort = size_t{64} << 10;
+// Large reads are postponed while the results that the client has yet to read take this much memory.
+constexpr size_t kRespResultsBytesMax = size_t{48} << 20;
 // So many bytes of commands may wait until the client reads its replies.
 constexpr size_t kRespPipelineBytesMax = size_t{128} << 20;
 // A transaction up to this size may stay open for any time.
@@ -40,9 +42,14 @@ bool RespConnection::must_log_in() const {
   return !session_.caller && node().gatekeeper.mode() == TlsMode::kRequired;
 }
 
+// A postponed read waits for the client instead.
+bool RespConnection::waits_for_node() const {
+  return !runs_.empty() && (postponed_reads_.empty() || !repeated_reads_.empty());
+}
+
 // Otherwise the node reads far ahead, because many clients send a whole pipeline before they read any reply.
 bool RespConnection::must_save_memory() const {
-  return !runs_.empty() && node().budget.upload_bytes() > DoorBudget::kAllUploadBytesMax / 4;
+  return waits_for_node() && node().budget.upload_bytes() > DoorBudget::kAllUploadBytesMax / 4;
 }
 
 // Several long pipelines must leave a part of the ports' budget to other clients.
@@ -54,7 +61,7 @@ bool RespConnection::is_pipeline_full() const {
 
 bool RespConnection::has_room() const {
   const size_t unsent_max = must_log_in() ? DoorBudget::kSmallBytesMax : kUnsentBytesMax;
-  return order_.has_room() && runs_.size() < kRespRunsMax &&
+  return order_.has_room() && postponed_reads_.empty() && runs_.size() < kRespRunsMax &&
          shared_.memory.bytes() - input_bytes_ <
              (must_save_memory() ? kRespRunsBytesWhenShort : kRespRunsBytesMax) &&
          (runs_.empty() || !node().service.is_crowded()) &&
@@ -159,10 +166,46 @@ void RespConnection::on_reply(uint64_t request, const ClientReply& reply) {
   const std::optional<ClientReply> of_empty_database = missing_databases_.replace(request, reply);
   const uint64_t number = RespRun::number_of_run(request);
   RespRun* run = find_run(number);
+  const bool has_reserved_room = repeated_reads_.erase(request) > 0;
   if (run == nullptr || run->is_done()) return;  // It was given up.
+  if (!has_reserved_room && postpone_if_no_room(*run, request, reply)) return advance();
   run->on_reply(request, of_empty_database ? *of_empty_database : reply);
   if (run->is_done()) order_.leave(number);
   advance();
+}
+
+// The first run doesn't count the results of later ones, because those can't leave before its own.
+bool RespConnection::has_room_for_result(uint64_t request, size_t bytes) const {
+  if (state_ == State::kHungUp) return true;  // The client may never read, and its writes must go on.
+  size_t used = node().transport.unsent_bytes(session_.id);
+  const bool is_first = RespRun::number_of_run(request) == first_run_;
+  if (!is_first) used += shared_.memory.bytes() - input_bytes_;
+  for (const auto& [repeated, reserved] : repeated_reads_) used += reserved;
+  return used + bytes <= kRespResultsBytesMax || (is_first && used <= kUnsentBytesMax);
+}
+
+bool RespConnection::postpone_if_no_room(const RespRun& run, uint64_t request, const ClientReply& reply) {
+  const size_t bytes = reply.outcome.size();
+  if (bytes <= DoorBudget::kSmallBytesMax || !is_connected() || !run.can_repeat(request) ||
+      has_room_for_result(request, bytes))
+    return false;
+  postponed_reads_.emplace(request, bytes);
+  return true;
+}
+
+// The transport doesn't report that output has left, so this is tried after each reply and at each tick.
+bool RespConnection::repeat_postponed_read() {
+  if (postponed_reads_.empty()) return false;
+  const auto [request, bytes] = *postponed_reads_.begin();
+  RespRun* run = find_run(RespRun::number_of_run(request));
+  const bool is_wanted = run != nullptr && !run->is_done();
+  if (is_wanted && !has_room_for_result(request, bytes)) return false;
+  postponed_reads_.erase(request);
+  if (is_wanted) {
+    repeated_reads_.emplace(request, bytes);
+    run->repeat(request);
+  }
+  return true;
 }
 
 // The node may answer from within submit_numbered(). This loop then goes on, so that nothing recurses.
@@ -185,7 +228,7 @@ void RespConnection::advance() {
       RespRun& run = *find_run(*number);
       run.start();
       if (run.is_done()) order_.leave(*number);
-    } else {
+    } else if (!repeat_postponed_read()) {
       break;
     }
   }
@@ -199,6 +242,9 @@ void RespConnection::write_replies() {
     runs_.pop_front();
     ++first_run_;
   }
+  // A run that was given up may never get its replies.
+  while (!repeated_reads_.empty() && RespRun::number_of_run(repeated_reads_.begin()->first) < first_run_)
+    repeated_reads_.erase(repeated_reads_.begin());
   if (has_paused_reading_ && !must_pause_reading()) {
     has_paused_reading_ = false;
     node().transport.resume_reading(session_.id);
@@ -243,6 +289,9 @@ bool RespConnection::check_logged_in() {
 
 void RespConnection::check_time(const DoorTick& tick) {
   const bool is_held_back = node().service.holds_back(session_.id);
+  for (const auto& [request, bytes] : postponed_reads_) {
+    if (RespRun* run = find_run(RespRun::number_of_run(request))) run->restart_timeout(tick.now);
+  }
   for (size_t i = 0; i < runs_.size(); ++i) {
     if (is_held_back) runs_[i].restart_timeout(tick.now + DoorTicker::kUsualPause);
     if (runs_[i].is_done() || tick.was_stalled()) continue;
@@ -266,10 +315,10 @@ void RespConnection::check_progress(const DoorTick& tick) {
   const size_t unsent = node().transport.unsent_bytes(session_.id);
   progress_.count_read(unsent);
   const bool must_read = state_ == State::kClosing || unsent >= kUnsentBytesMax / 2;
-  const bool holds_memory = state_ == State::kClosing ||
+  const bool holds_memory = state_ == State::kClosing || !postponed_reads_.empty() ||
                             waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
                             dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
-  if (!runs_.empty() || !holds_memory) return progress_.begin_window(tick.now);
+  if (waits_for_node() || !holds_memory) return progress_.begin_window(tick.now);
   const bool is_stuck =
       is_pipeline_full() && unsent > 0;  // The client can't send, and may read only afterwards.
   if (!progress_.is_too_slow(tick, must_read && !is_stuck ? kReadingWindow : ProgressWatch::kUploadWindow))

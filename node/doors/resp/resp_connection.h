@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,6 +70,7 @@ class RespConnection {
   const DoorSurroundings& node() const { return session_.port.node; }
   bool is_connected() const { return state_ != State::kEnded; }
   bool must_log_in() const;
+  bool waits_for_node() const;
   bool must_save_memory() const;
   bool is_pipeline_full() const;
   bool must_pause_reading() const { return must_save_memory() || is_pipeline_full(); }
@@ -80,6 +82,9 @@ class RespConnection {
   void refuse_and_close(const Status& why);
   bool check_logged_in();
   RespRun* find_run(uint64_t number);
+  bool has_room_for_result(uint64_t request, size_t bytes) const;
+  bool postpone_if_no_room(const RespRun& run, uint64_t request, const ClientReply& reply);
+  bool repeat_postponed_read();
   void advance();
   void write_replies();
   void write_reply(RespRun& run);
@@ -98,6 +103,12 @@ class RespConnection {
   uint64_t writes_end_ = 0;   // Runs with this number or a higher one don't write.
   bool is_advancing_ = false;
   bool has_paused_reading_ = false;
+
+  // The size of a value is known only once it has been read. If the client has too much to read by then, the
+  // result is dropped, and its run stays unfinished, so later commands on that key still wait. Both maps lead
+  // from the number of a request to the size of its result.
+  std::map<uint64_t, size_t> postponed_reads_;
+  std::map<uint64_t, size_t> repeated_reads_;  // They have been submitted again, and their room is reserved.
 
   size_t waiting_bytes_ = 0;  // commands that wait in the transport
   size_t served_bytes_ = 0;   // input that was processed but not yet reported to the transport

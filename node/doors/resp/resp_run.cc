@@ -45,7 +45,7 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
     may_have_written_ = may_have_written_ || code == StatusCode::kOk || code == StatusCode::kUnknownOutcome;
   }
   if (failure_.ok()) {
-    failure_ = job_->on_reply(*this, (request & ((uint64_t{1} << kRunShift) - 1)) >> 1, reply);
+    failure_ = job_->on_reply(*this, tag_of(request), reply);
     // A cluster with older members forbids updates. That is not a matter of the caller's rights.
     if (is_write && code == StatusCode::kForbidden &&
         reply.status.reason() != StatusReason::kAtomicUnsupported &&
@@ -53,6 +53,11 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
       failure_ = invalid_argument(reply.status.message());
   }
   end_if_answered();
+}
+
+void RespRun::repeat(uint64_t request) {
+  --unanswered_;
+  job_->repeat(*this, tag_of(request));
 }
 
 void RespRun::restart_timeout(Time from) {

@@ -39,6 +39,9 @@ class RespJob {
   virtual Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) = 0;
   // Called before a job is dropped because a call has returned an error, or a request has got no answer.
   virtual void on_failed(RespSession&) {}
+  // If a request only reads, the connection may drop its reply and later have the job submit it again.
+  virtual bool can_repeat(size_t /*tag*/) const { return false; }
+  virtual void repeat(RespRun&, size_t /*tag*/) {}
 };
 
 // A request that the connection has yet to submit.
@@ -77,6 +80,9 @@ class RespRun {
   std::optional<Time> write_arrival() const { return write_arrival_; }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
+  bool can_repeat(uint64_t request) const { return failure_.ok() && job_->can_repeat(tag_of(request)); }
+  // Submits a request again, under the same number. Its first reply must not have reached on_reply().
+  void repeat(uint64_t request);
   // Extends the deadline so that the timeout counts from `from`. A request of this run may wait for admission
   // until then.
   void restart_timeout(Time from);
@@ -105,6 +111,8 @@ class RespRun {
  private:
   // The number of a request consists of the run's number, the tag, and one bit that marks a write.
   static constexpr int kRunShift = 21;
+
+  static size_t tag_of(uint64_t request) { return (request & ((uint64_t{1} << kRunShift) - 1)) >> 1; }
 
   void end_if_answered();
 

@@ -1,0 +1,35 @@
+"""A pipeline of large reads gets all of its values."""
+import unittest
+
+from connections import Connection, encode
+from processes import Node
+
+KEYS = range(45)
+
+
+def value_of(key):
+    return b"%04d" % key * 1_000_000
+
+
+class LargeReads(unittest.TestCase):
+    def test_all_values_arrive_and_later_writes_of_their_keys_wait(self):
+        # With the values in memory, a busy disk can't make a read time out.
+        node = self.enterContext(Node("--memory", "2GiB", resp=True))
+        client = self.enterContext(Connection(node.resp_port))
+        for key in KEYS:
+            self.assertEqual(client.call("SET", key, value_of(key)), "OK")
+
+        # The gets wait behind the first two commands, and then all start at once.
+        commands = [("SET", "gate", 1), ("EXISTS", "gate", *KEYS), *(("GET", key) for key in KEYS),
+                    *(("SET", key, "new") for key in KEYS)]
+        client.send(b"".join(encode(*command) for command in commands))
+
+        self.assertEqual([client.read().value, client.read().value], [b"OK", len(KEYS) + 1])
+        for key in KEYS:
+            reply = client.read()
+            self.assertTrue(reply.value == value_of(key), (key, reply.value[:100]))
+        self.assertEqual([client.read().value for _ in KEYS], [b"OK"] * len(KEYS))
+
+
+if __name__ == "__main__":
+    unittest.main()
