@@ -48,10 +48,11 @@ class PausedOwner(unittest.TestCase):
                 gone.sendall(encode("SET", by_new_connection, "old"))
             over_http.request("PUT", f"/v1/kv/{by_http}", "old")
             sent_at = time.monotonic()
-            second.send(encode("SET", deleted, "old"))
+            # Both writes arrive together. n2 would hold back a later one, and give it to the next owner.
+            second.send(encode("SET", deleted, "old") + encode("SET", forwarded, "old"))
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 put = pool.submit(n2.kvctl, "put", by_kvctl, "old")
-                unknown = [other.call("SET", forwarded, "old"), plain(second.read())]
+                unknown = [plain(second.read()), plain(second.read())]
             for reply in unknown:
                 self.assertTrue(isinstance(reply, Error) and reply.startswith("UNKNOWN "), reply)
                 self.assertNotIn("operation id", reply)
