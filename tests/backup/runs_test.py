@@ -65,6 +65,9 @@ class Faults(RunCase):
         node = cluster["n1"]
         self.ctl(node, "put", "first", "write")
         cut_off(cluster, "n3")
+        # Until n3 has noticed the cut, it would store some of these writes instead of missing them.
+        cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"}, [node, cluster["n2"]])
+        cluster.wait_for({"n1": "down", "n2": "down", "n3": "up"}, [cluster["n3"]])
         self.fill(node, numbered(3000, value="newer"))
         with transfers_held_back(node):
             heal(node)
