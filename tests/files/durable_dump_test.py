@@ -70,7 +70,7 @@ class DurableDump(FileCase):
 
     def test_a_file_system_that_cannot_sync_directories_takes_the_dump(self):
         self.calls_of_dump(self.folder / "taken.csv", errno.EINVAL)
-        self.assertEqual((self.folder / "taken.csv").read_text().splitlines(), ["key,value", "a,1"])
+        self.assertEqual((self.folder / "taken.csv").read_text().splitlines(), ['key,"value"', "a,1"])
 
 
 if __name__ == "__main__":
