@@ -1,4 +1,4 @@
-// What updates do to plain siblings, and what a context replaces after a new expiry.
+// These tests check that updates keep plain siblings, and that a context replaces a value with a new expiry.
 #include <gtest/gtest.h>
 
 #include <algorithm>

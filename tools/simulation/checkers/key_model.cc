@@ -115,7 +115,7 @@ class ModelStep {
     offer(answer, is_barred ? held_ : HeldValues{new_value()});
   }
 
-  // Of values whose writes have overlapped, either may be the latest.
+  // If the writes of two values have overlapped in time, either value may be the latest.
   bool may_be_latest(const HeldValue& one) const {
     return std::none_of(held_.begin(), held_.end(),
                         [&one](const HeldValue& other) { return one.writer->precedes(*other.writer); });

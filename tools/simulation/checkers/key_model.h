@@ -1,5 +1,5 @@
-// What each call does to a key if the calls come one after another. This is the user's view, and knows
-// nothing of versions or owners.
+// This model says what each call does to a key if the calls come one after another. It describes what users
+// see, and knows nothing of versions or owners.
 //
 // A key holds a set of values. A put without a context may leave the values of other puts beside its own. A
 // write with a context replaces exactly what its get has shown. Every other write replaces all values, except

@@ -65,7 +65,7 @@ class RaceLoad {
     std::string name;
     bool last_writer_wins = false;
   };
-  // What a get has shown.
+  // A Reading holds the result of one get.
   struct Reading {
     Context context;
     std::vector<std::string> values;
