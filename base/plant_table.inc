@@ -322,8 +322,8 @@ RINGKV_PLANT(kRunCountsAnyCopy, "run-counts-any-copy", "a copy counts although i
              "replication:ReplicaRuns.ACopyThatLeavesAVersionIsMergedButRefused")
 RINGKV_PLANT(kRunCountsIncomplete, "run-counts-incomplete", "an incomplete owner stamps a run, or counts for it",
              "replication:ReplicaRuns.AnIncompleteOwnerNeitherStampsNorCounts")
-RINGKV_PLANT(kRunNeedsOnlyW, "run-needs-only-w", "a run needs w copies although r is larger",
-             "simulation:BulkImports.NeedAsManyCopiesAsARead")
+RINGKV_PLANT(kRunOutvotesVersion, "run-outvotes-version", "a run succeeds although an owner reports an old version",
+             "simulation:BulkImports.FailIfAnyOwnerKeepsAVersion")
 RINGKV_PLANT(kRunAckedEarly, "run-acked-early", "a run's copy is acknowledged before its last key is merged",
              "replication:ReplicaRuns.ACopyIsAcknowledgedAfterTheSyncOfItsLastKey")
 RINGKV_PLANT(kRunOfTwoPartitions, "run-of-two-partitions", "a run may have keys of other partitions",
@@ -334,6 +334,11 @@ RINGKV_PLANT(kRunOfRegisters, "run-of-registers", "a consistent bucket takes run
              "simulation:BulkImports.AreRefusedByAConsistentBucket")
 
 // Restores
+RINGKV_PLANT(kRestoreHearsTooFew, "restore-hears-too-few", "a restore's write may miss an acknowledged write",
+             "simulation:RestoredKeys.WaitForTheOwnersThatMayHoldAnAcknowledgedWrite "
+             "simulation:RestoredKeys.AreWrittenButUnconfirmedIfTooFewOwnersAnswer")
+RINGKV_PLANT(kRestoreWithoutPatience, "restore-without-patience", "a restore's write waits for no further owner",
+             "simulation:RestoredKeys.ReplaceWhatOnlyASlowOwnerHolds")
 RINGKV_PLANT(kRunOverwritesPresent, "run-overwrites-present", "the mode missing sends its runs without an export",
              "node:RestoreByRuns.LeavesOutThePresentKeysInModeMissing")
 RINGKV_PLANT(kJournalBeforeRuns, "journal-before-runs", "a restore's journal counts keys whose runs have no answer",

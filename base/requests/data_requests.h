@@ -60,6 +60,8 @@ struct ClientPut {
   bool is_delete() const { return std::holds_alternative<Delete>(change); }
   bool is_atomic() const { return std::holds_alternative<EncodedAtomic>(change); }
   bool is_run() const { return std::holds_alternative<EncodedRun>(change); }
+  // Only a restore sends runs, or ignores the size limits of buckets.
+  bool is_of_restore() const { return is_run() || ignore_size_limit; }
   // Whether it replaces what its client has seen before, although the caller gave no context.
   bool wants_seen() const { return !context && traits().read_first != ReadFirst::kValue && !is_run(); }
 

@@ -17,14 +17,12 @@
 namespace ringkv {
 namespace {
 
-constexpr uint64_t kImportedExpiryMax = 253'402'300'799'999;  // the end of the year 9999
-
 void write_content(const WholeKey& whole, ByteWriter& out) {
   out.u8(static_cast<uint8_t>(whole.type));
   out.varint(whole.siblings.size());
   for (const Sibling& sibling : whole.siblings) {
     out.string(sibling.value);
-    out.varint(sibling.expires_at_ms);
+    out.varint(std::min(sibling.expires_at_ms, kExpiryMsMax));
   }
   out.varint(whole.entries.size());
   for (const ValueEntry& entry : whole.entries) {
@@ -45,7 +43,7 @@ void read_content(ByteReader& in, size_t entries_max, WholeKey& whole) {
   whole.siblings.resize(siblings);
   for (Sibling& sibling : whole.siblings) {
     sibling.value = read_any_string(in);
-    sibling.expires_at_ms = in.varint();
+    sibling.expires_at_ms = std::min(in.varint(), kExpiryMsMax);
   }
   const size_t entries = in.count(2);
   if (entries > entries_max) return in.fail();
@@ -99,8 +97,6 @@ Status check_import(const WholeKey& whole) {
   size_t bytes = 0;
   for (const Sibling& sibling : whole.siblings) {
     if (Status status = check_value(whole.key, sibling.value.size()); !status.ok()) return status;
-    if (sibling.expires_at_ms > kImportedExpiryMax)
-      return invalid_argument(subject() + "its expiry lies after the year 9999");
     bytes += sibling.value.size();
   }
   if (whole.siblings.size() > kImportSiblingsMax || bytes > kImportBytesMax) {

@@ -63,6 +63,17 @@ Status check_newest_is_meant(const Directory& directory, const std::vector<Catal
                          {fitting.back(), previous});
 }
 
+// Returns null if no intact backup of that cluster has both a moment and the wanted buckets.
+const CatalogEntry* newest_with_moment(const std::vector<CatalogEntry>& catalog, uint64_t cluster_id,
+                                       const std::optional<std::string>& bucket) {
+  const auto newest = std::find_if(catalog.rbegin(), catalog.rend(), [&](const CatalogEntry& entry) {
+    const BackupInfo& info = entry.info;
+    return info.one_moment && info.damage.empty() && info.cluster_id == cluster_id &&
+           (!info.bucket || info.bucket == bucket);
+  });
+  return newest == catalog.rend() ? nullptr : &*newest;
+}
+
 }  // namespace
 
 Result<std::string> choose_backup(const Directory& directory, const WantedBackup& wanted) {
@@ -79,18 +90,33 @@ Result<std::string> choose_backup(const Directory& directory, const WantedBackup
   return fitting->back().info.id;
 }
 
+Status check_no_moment_is_passed_over(const Directory& directory, const std::string& id,
+                                      const std::optional<std::string>& bucket) {
+  const Result<Manifest> manifest = directory.manifest(id);
+  if (!manifest.ok() || manifest->one_moment) return {};  // The verification names a damaged manifest.
+  const auto is_at_risk = [&bucket](const SurveyedBucket& one) {
+    return is_consistent(one.settings) && (!bucket || *bucket == one.settings.name);
+  };
+  if (std::none_of(manifest->buckets.begin(), manifest->buckets.end(), is_at_risk)) return {};
+  const Result<std::vector<CatalogEntry>> catalog = read_catalog(directory);
+  if (!catalog.ok()) return catalog.status();
+  const CatalogEntry* older =
+      newest_with_moment(*catalog, manifest->cluster_id, bucket ? bucket : manifest->bucket);
+  if (older == nullptr) return {};
+  return refuse_to_guess(directory,
+                         cat("the newest one has no moment and may hold half of an atomic write, while ",
+                             older->info.id, " has a moment"),
+                         {{info_of(*manifest), /*has_manifest=*/true}, *older});
+}
+
 std::string no_moment_warning(const Directory& directory, const Manifest& manifest) {
   const std::string warning =
       cat("backup ", manifest.id,
           " has no moment, so its keys are from different times, and it may hold half of an atomic write");
   const Result<std::vector<CatalogEntry>> catalog = read_catalog(directory);
   if (!catalog.ok()) return warning;
-  const auto newest = std::find_if(catalog->rbegin(), catalog->rend(), [&](const CatalogEntry& entry) {
-    const BackupInfo& info = entry.info;
-    return info.one_moment && info.damage.empty() && info.cluster_id == manifest.cluster_id &&
-           (!info.bucket || info.bucket == manifest.bucket);
-  });
-  if (newest == catalog->rend()) return warning + "; no other backup of these buckets has one either";
+  const CatalogEntry* newest = newest_with_moment(*catalog, manifest.cluster_id, manifest.bucket);
+  if (newest == nullptr) return warning + "; no other backup of these buckets has one either";
   return cat(warning, "; the newest backup with a moment is ", newest->info.id);
 }
 

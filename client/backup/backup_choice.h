@@ -21,6 +21,11 @@ struct WantedBackup {
 // wanted bucket. INVALID_ARGUMENT, naming the candidates, if the caller may just as well mean another.
 Result<std::string> choose_backup(const Directory& directory, const WantedBackup& wanted);
 
+// Returns INVALID_ARGUMENT, naming both backups, if this one may hold half of an atomic write in the wanted
+// buckets, and another one has a moment.
+Status check_no_moment_is_passed_over(const Directory& directory, const std::string& id,
+                                      const std::optional<std::string>& bucket);
+
 // Returns the warning for a restore of this backup, which has no moment.
 std::string no_moment_warning(const Directory& directory, const Manifest& manifest);
 

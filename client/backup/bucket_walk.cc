@@ -8,9 +8,11 @@
 
 namespace ringkv::backup {
 
-Status walk_bucket(Store& store, ExportOptions options, const std::function<Status(ExportedKey)>& visit) {
+Result<std::string> walk_bucket(Store& store, ExportOptions options,
+                                const std::function<Status(ExportedKey)>& visit) {
   options.all_acknowledged = true;
   options.allow_ordered = true;
+  std::string degraded;
   do {
     Result<ExportPage> page = with_retries(RetryRule::for_timeout(options.timeout),
                                            [&] { return WholeKeys(store).export_page(options); });
@@ -18,9 +20,10 @@ Status walk_bucket(Store& store, ExportOptions options, const std::function<Stat
     for (ExportedKey& exported : page->keys) {
       if (Status status = visit(std::move(exported)); !status.ok()) return status;
     }
+    if (degraded.empty()) degraded = std::move(page->degraded);
     options.after = std::move(page->after);
   } while (!options.after.empty());
-  return {};
+  return degraded;
 }
 
 ExportOptions export_of_key(const SortKey& position) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "client/backup/format/line_head.h"
 #include "ringkv/whole_key_types.h"
@@ -9,8 +10,10 @@
 namespace ringkv::backup {
 
 // Visits the keys that `options` asks for, from as many owners as a backup reads. It repeats requests that
-// fail for a while. The first error of `visit` ends the walk.
-Status walk_bucket(Store& store, ExportOptions options, const std::function<Status(ExportedKey)>& visit);
+// fail for a while. The first error of `visit` ends the walk. Returns why the walk may have missed
+// acknowledged writes, or an empty string.
+Result<std::string> walk_bucket(Store& store, ExportOptions options,
+                                const std::function<Status(ExportedKey)>& visit);
 
 // A request for one key, whose cost does not depend on the size of the key's group. If the key is absent, the
 // page may have a later key instead.

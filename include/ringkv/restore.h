@@ -37,7 +37,8 @@ inline constexpr uint64_t kRestoreRateDefault = 50'000'000;
 
 struct RestoreOptions {
   // Empty: the newest backup. The call then fails with INVALID_ARGUMENT if the directory leaves it unclear
-  // which backup is meant, for example because it has backups of several clusters.
+  // which backup is meant. That is so if it has backups of several clusters, for example, or if a consistent
+  // bucket is to be restored and only an older backup has a moment.
   std::string id = {};
   RestoreMode mode = RestoreMode::kEmpty;
   std::optional<std::string> bucket = {};  // nothing: all buckets of the backup; empty: the default bucket
@@ -58,10 +59,15 @@ struct RestoreOptions {
   // It is called on the caller's thread, as soon as a warning is added to the report.
   std::function<void(const std::string&)> on_warning = {};
   bool limit_idle_cluster = false;  // See `bytes_per_second`.
+  // The call waits so long for the hints that may have counted towards W, if their members are up.
+  std::chrono::milliseconds hints_timeout = std::chrono::seconds(60);
 };
 
-// A restore sends no further keys once this many have failed.
+// A restore sends no further keys once this many have failed. Keys that the cluster refuses for their own
+// sake, such as their size, don't count.
 inline constexpr size_t kRestoreFailuresMax = 100;
+// A report names at most so many refused keys.
+inline constexpr size_t kRestoreRefusalsNamedMax = 10'000;
 
 struct RestoreFailure {
   std::string bucket;  // in the target
@@ -72,7 +78,8 @@ struct RestoreFailure {
 // The counts are those of this call alone.
 struct [[nodiscard]] RestoreReport {
   // Ok only if the restore is complete. CORRUPTION: the backup is damaged. UNKNOWN_OUTCOME: a key that has
-  // failed may have been written.
+  // failed may have been written. It is UNAVAILABLE also if all keys were written, but older values may have
+  // survived on members that did not answer, or in hints.
   Status status = {};
   std::string id = {};  // empty if the call has failed before it began to write keys
   bool resumed = false;
@@ -82,6 +89,8 @@ struct [[nodiscard]] RestoreReport {
   uint64_t deleted = 0;
   std::vector<RestoreFailure> failures = {};
   std::vector<std::string> warnings = {};
+  uint64_t failed = 0;   // This includes the refused keys that `failures` has no room for.
+  uint64_t refused = 0;  // These are the failed keys that another try would not help.
 };
 
 // Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the

@@ -134,6 +134,8 @@ struct PutReceipt {
   std::string operation_id;
   // In a consistent bucket, this is the key's revision after the write. It is 0 after a delete.
   uint64_t revision = 0;
+  // Only the writes of a restore set this. Too few owners have answered, so an older value may have survived.
+  bool unconfirmed = false;
 };
 
 struct GetResult {

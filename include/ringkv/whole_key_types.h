@@ -23,6 +23,9 @@ inline constexpr size_t kImportBytesMax = size_t{71} << 20;  // of all siblings 
 inline constexpr size_t kImportEntriesMax = 100'000;
 inline constexpr size_t kImportEntriesBytesMax = size_t{10} << 20;
 
+// This is the end of the year 9999. Updates, imports and exports replace any later expiry by it.
+inline constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;
+
 struct Sibling {
   std::string value;
   uint64_t expires_at_ms = 0;  // since 1970; 0: never
@@ -100,7 +103,9 @@ struct ImportOptions {
   uint32_t w = 0;                                              // 0: the bucket's default
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for each 16 MiB of the key
   std::optional<uint64_t> if_revision = {};                    // as in PutOptions
-  bool ignore_size_limit = false;                              // that of the bucket; needs the role admin
+  // The import is a restore's, and needs the role admin. It ignores the bucket's size limit, and replaces
+  // what any reachable owner holds. See PutReceipt::unconfirmed.
+  bool ignore_size_limit = false;
 };
 
 }  // namespace ringkv

@@ -20,9 +20,8 @@ class Idleness {
   void on_request(const ClientGet& get, Time now) {
     if (!get.is_of_restore) last_request_at_ = now;
   }
-  // Only a restore ignores the size limits of buckets.
   void on_request(const ClientPut& put, Time now) {
-    if (!put.is_run() && !put.ignore_size_limit) last_request_at_ = now;
+    if (!put.is_of_restore()) last_request_at_ = now;
   }
   void on_request(const ClientScan& scan, Time now) {
     if (!scan.exported) last_request_at_ = now;

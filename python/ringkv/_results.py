@@ -137,7 +137,7 @@ def _copy(accessor: Callable[..., int], *arguments: object) -> bytes:
 
 
 def _expiry_of(entry: Handle | int) -> datetime | None:
-    # An update can set an expiry beyond the year 9999, which a datetime cannot hold.
+    # An earlier release may have stored an expiry beyond the year 9999, which a datetime cannot hold.
     milliseconds = min(lib.ringkv_entry_expires_at_ms(entry), _LATEST_MS)
     return _EPOCH + timedelta(milliseconds=milliseconds) if milliseconds else None
 

@@ -136,20 +136,6 @@ Result<WriteTargets> write_targets(const RingView& view, Partition partition, ui
   return targets;
 }
 
-Result<WriteTargets> run_targets(const RingView& view, Partition partition, uint32_t asked,
-                                 const BucketDescription& bucket, RequestScope scope) {
-  Result<WriteTargets> targets = write_targets(view, partition, asked, bucket, scope);
-  if (planted(Plant::kRunNeedsOnlyW)) return targets;
-  if (!targets.ok()) return targets;
-  const auto read_quorum_of = [&](const std::vector<NodeId>& owners) {
-    return *quorum_for("r", 0, scope.default_r(bucket), owners.size());
-  };
-  targets->needed = std::max(targets->needed, read_quorum_of(targets->lists.present));
-  if (!targets->lists.next.empty())
-    targets->needed_next = std::max(targets->needed_next, read_quorum_of(targets->lists.next));
-  return targets;
-}
-
 namespace {
 
 // Counts owners that can't be reached, or the hints that can be kept for them.

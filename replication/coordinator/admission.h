@@ -42,9 +42,6 @@ struct WriteTargets {
 };
 Result<WriteTargets> write_targets(const RingView& view, Partition partition, uint32_t asked,
                                    const BucketDescription& bucket, RequestScope scope);
-// The copies of a run also stand for the read before a single import, so it needs max(r, w) of them.
-Result<WriteTargets> run_targets(const RingView& view, Partition partition, uint32_t asked,
-                                 const BucketDescription& bucket, RequestScope scope);
 
 // UNAVAILABLE when fewer nodes can be reached than must acknowledge a put of the key: owners of a list, and
 // with `stand_ins` so many others of their sites as owners are missing. Names those that can't be reached.

@@ -1,5 +1,7 @@
 #include "replication/coordinator/put_request.h"
 
+#include "base/plants.h"
+
 namespace ringkv {
 
 // An owner whose epoch is newer has refused nothing: the newer ring is on its way here, and the put goes out
@@ -33,6 +35,8 @@ std::vector<PutCopies::Hint> PutRequest::on_ack(const ReplicaPutAck& ack) {
   }
   if (ack.status.ok()) return copies.on_held(ack.replica);
   copies.on_refused(ack.replica, ack.status);
+  if (ack.status.code() == StatusCode::kConditionFailed) replicating->leaves_version = true;
+  if (planted(Plant::kRunOutvotesVersion)) replicating->leaves_version = false;
   failures_.add(ack.replica, ack.status.message());
   return {};
 }

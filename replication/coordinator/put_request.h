@@ -35,8 +35,9 @@ class PutRequest {
     RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
     RequestScope scope = {};
-    bool is_run = false;      // `key` and `place` are then those of its first key.
-    bool needs_read = false;  // Other writes go on even if their read fails.
+    bool is_run = false;         // `key` and `place` are then those of its first key.
+    bool needs_read = false;     // Other writes go on even if their read fails.
+    bool is_of_restore = false;  // See replication/coordinator/restore_rules.h.
   };
 
   // It asks owners what there is to replace; nothing has been stamped.
@@ -60,7 +61,8 @@ class PutRequest {
     CausalContext context;
     bool siblings_stay = false;
     PutCopies copies;
-    bool answered = false;  // it lingers for its slow owners
+    bool answered = false;        // it lingers for its slow owners
+    bool leaves_version = false;  // An owner holds a version that the run has not replaced.
   };
   using Stage = std::variant<Stamping, Reading, Updating, Replicating>;
 
@@ -114,6 +116,10 @@ class PutRequest {
   void mark_as_earlier() { is_earlier_ = true; }
   bool take_earlier_mark() { return std::exchange(is_earlier_, false); }
 
+  // See PutReceipt::unconfirmed.
+  void mark_as_unconfirmed() { is_unconfirmed_ = true; }
+  bool is_unconfirmed() const { return is_unconfirmed_; }
+
  private:
   Asked asked_;
   std::vector<Requester> requesters_;
@@ -125,6 +131,7 @@ class PutRequest {
   std::string outcome_;
   bool unchanged_ = false;
   bool is_earlier_ = false;
+  bool is_unconfirmed_ = false;
 };
 
 }  // namespace ringkv

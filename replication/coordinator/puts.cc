@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
+#include "replication/coordinator/restore_rules.h"
 
 namespace ringkv {
 namespace {
@@ -52,8 +53,7 @@ RequestTiming timing_of(const PutRequest& put, NodeId self, Time now) {
 void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescription& bucket, Place&& place,
                  RequestScope scope, bool stamps_updates, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
-  const Result<WriteTargets> targets =
-      (put.is_run() ? run_targets : write_targets)(view, place.partition, put.w, bucket, scope);
+  const Result<WriteTargets> targets = write_targets(view, place.partition, put.w, bucket, scope);
   const bool stand_ins = environment_.settings.hints && !put.primary && !put.is_run();
   if (Status status = targets.ok() ? check_reachable(view, put.key, *targets, stand_ins) : targets.status();
       !status.ok())
@@ -89,7 +89,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .api_token = put.token,
                                   .scope = scope,
                                   .is_run = put.is_run(),
-                                  .needs_read = reads_versions(put)},
+                                  .needs_read = reads_versions(put) && !put.is_of_restore(),
+                                  .is_of_restore = put.is_of_restore()},
                 arrival.now);
   puts_.at(request).original() = std::move(original);
   wake_at(request, arrival.deadline);
@@ -223,12 +224,14 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Moment moment, Mess
   const RingView& view = environment_.view;
   PutRequest& put = puts_.at(request);
   const RequestScope scope = scope_of_read_for_write(view, put.asked().scope);
-  const std::vector<NodeId> owners = view.owners_of(put.asked().place.partition, scope.site);
+  const std::vector<NodeId> owners =
+      view.owners_of(put.asked().place.partition, put.asked().is_of_restore ? kNoSite : scope.site);
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(put.asked().bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, scope.default_r(*bucket), owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
   if (!put.asked().needs_read) wake_at(request, put.half_time());
+  if (put.asked().is_of_restore) wake_when_patience_ends(request, put.started());
   for (const NodeId owner : owners) {
     if (view.is_reachable(owner)) {
       ask(owner, request, put, outbox);
@@ -301,18 +304,39 @@ void Puts::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) 
     if (replicating->copies.settled()) end_lingering(request);
     return;
   }
-  const bool awaits_slow_owner =
-      put.asked().is_run && !replicating->copies.settled() && moment.now < end_of_patience(put);
-  if (replicating->copies.reached() && !awaits_slow_owner)
+  if (replicating->copies.reached()) {
+    if (put.asked().is_run) return advance_run(request, moment, outbox);
     return finish(request, receipt_of(put), moment, outbox);
+  }
   if (replicating->copies.possible()) return;
   finish(request, unknown_outcome(put, "too few of its owners can acknowledge it"), moment, outbox);
 }
 
+// The run has its W good copies.
+void Puts::advance_run(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  const RingView& view = environment_.view;
+  PutRequest& run = puts_.at(request);
+  const auto& replicating = std::get<Replicating>(run.stage());
+  const PutCopies& copies = replicating.copies;
+  if (replicating.leaves_version)
+    return finish(request, unknown_outcome(run, "an older version has survived"), moment, outbox);
+  if (!copies.settled() && awaits_silent_owners(view, run, copies.held_by(), copies.sent(), moment.now))
+    return;
+  if (!has_heard_enough(view, run, copies.held_by())) run.mark_as_unconfirmed();
+  finish(request, receipt_of(run), moment, outbox);
+}
+
 void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
-  auto& reading = std::get<Reading>(put.stage());
-  const Quorum& answers = reading.answers;
+  const Quorum& answers = std::get<Reading>(put.stage()).answers;
+  if (put.asked().is_of_restore) {
+    const RingView& view = environment_.view;
+    const std::vector<NodeId>& heard = answers.succeeded();
+    if (!answers.waiting().empty() && awaits_silent_owners(view, put, heard, put.started(), moment.now))
+      return;
+    if (!has_heard_enough(view, put, heard)) put.mark_as_unconfirmed();
+    return stamp_after_read(request, moment, outbox);
+  }
   const bool gives_up_read =
       !put.asked().needs_read && (!answers.possible() || moment.now >= put.half_time());
   if (!answers.possible() && !gives_up_read) {
@@ -323,7 +347,12 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
                       put.failures().text(environment_.view)))),
                   moment, outbox);
   }
-  if (!answers.reached() && !gives_up_read) return;
+  if (answers.reached() || gives_up_read) stamp_after_read(request, moment, outbox);
+}
+
+void Puts::stamp_after_read(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  auto& reading = std::get<Reading>(put.stage());
   if (reading.has_seen_typed && put.original() != nullptr)
     return return_for_typed_value(request, moment, outbox);
   StampPut stamp = std::move(reading.stamp);
@@ -372,6 +401,7 @@ ClientReply Puts::receipt_of(const PutRequest& put) const {
   ClientReply reply;
   const PutCopies& copies = replicating.copies;
   reply.body = receipt(environment_.view, copies.held_by(), put.asked().sync, copies.hints_kept());
+  std::get<PutReceipt>(reply.body).unconfirmed = put.is_unconfirmed();
   if (put.is_unchanged() || put.asked().is_run) return reply;
   reply.seen = encode_client_context(replicating.context, put.asked().place.tag);
   if (!replicating.siblings_stay) std::get<PutReceipt>(reply.body).context = Context(reply.seen);
@@ -392,6 +422,11 @@ void Puts::wake_at(RequestNumber request, Time time) {
   PutRequest& put = puts_.at(request);
   if (const Time later = puts_.wake_by(request, time); later < put.asked().deadline)
     put.later_alarms().push_back(later);
+}
+
+void Puts::wake_when_patience_ends(RequestNumber request, Time asked_at) {
+  wake_at(request, asked_at + kRestorePatience);
+  wake_at(request, puts_.at(request).half_time());
 }
 
 void Puts::tick(Moment moment, MessageOutbox& outbox) {

@@ -11,8 +11,7 @@
 // any other.
 //
 // A run of imports is one put too (docs/internals/runs.md). It leaves no hints and never lingers. Its answer
-// waits a while for all owners that can be reached, because a slow one would otherwise fall ever further
-// behind.
+// waits a while for all owners that can be reached. So does the read before a restore's single write.
 //
 // Of a write there are three answers: ok; refused, before anything was stamped; unknown, afterwards.
 #pragma once
@@ -80,6 +79,7 @@ class Puts {
  private:
   void enter_operation(RequestNumber request);
   void wake_at(RequestNumber request, Time time);
+  void wake_when_patience_ends(RequestNumber request, Time asked_at);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool may_meet_typed_value(const ClientPut& put) const;
   void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
@@ -102,8 +102,6 @@ class Puts {
   void send_hint(const PutCopies::Hint& hint, RequestNumber request, const PutRequest& put,
                  MessageOutbox& outbox) const;
   void cancel(const std::vector<PutCopies::Hint>& hints, const PutRequest& put, MessageOutbox& outbox) const;
-  // Until this time, a run that has its quorum waits for its other owners.
-  static Time end_of_patience(const PutRequest& run);
   bool leaves_hints(const PutRequest& put) const {
     return environment_.settings.hints && !put.asked().is_run;
   }
@@ -116,7 +114,9 @@ class Puts {
 
   // Answers when it is decided.
   void advance(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void advance_run(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void advance_reading(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void stamp_after_read(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox);
   bool fails_for_its_bucket(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void expire(RequestNumber request, Moment moment, MessageOutbox& outbox);

@@ -16,7 +16,6 @@ using Replicating = PutRequest::Replicating;
 
 // A write that was stamped just before its deadline must still reach the other owners.
 constexpr Duration kCopyPatience = std::chrono::seconds(2);
-constexpr Duration kRunPatience = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -45,8 +44,7 @@ PutCopies Puts::copies_of(const PutRequest& put, Time now) const {
   const PutRequest::Asked& asked = put.asked();
   const BucketDescription* bucket = view.ring().description().find_stored_bucket(asked.bucket);
   CHECK(bucket != nullptr);  // or the put has failed for it
-  Result<WriteTargets> targets = (asked.is_run ? run_targets : write_targets)(view, asked.place.partition,
-                                                                              asked.w, *bucket, asked.scope);
+  Result<WriteTargets> targets = write_targets(view, asked.place.partition, asked.w, *bucket, asked.scope);
   // A ring that came meanwhile may have too few owners, or the site may be leaving. No number is enough then.
   constexpr uint32_t kNever = std::numeric_limits<uint32_t>::max();
   const bool has_all_owners = targets.ok() && !asked.scope.is_local();
@@ -77,13 +75,7 @@ void Puts::send_out(RequestNumber request, PutRequest& put, Moment moment, Messa
     put.failures().add(owner, "can't be reached");
   }
   if (leaves_hints(put)) wake_at(request, moment.now + environment_.settings.hint_delay);
-  if (put.asked().is_run) wake_at(request, end_of_patience(put));
-}
-
-// A slow owner must not make the run miss its deadline.
-Time Puts::end_of_patience(const PutRequest& run) {
-  const Time sent = std::get<Replicating>(run.stage()).copies.sent();
-  return sent + std::min<Duration>(kRunPatience, (run.asked().deadline - sent) / 2);
+  if (put.asked().is_run) wake_when_patience_ends(request, copies.sent());
 }
 
 void Puts::send_copy(NodeId owner, RequestNumber request, const PutRequest& put,

@@ -44,8 +44,10 @@ class OpenRuns {
   bool empty() const { return runs_.empty(); }
   OpenRun& at(uint64_t ticket) { return runs_.at(ticket); }
 
+  // The first failure counts, but a surviving version takes precedence, because it fails the whole run.
   void note_failure(uint64_t ticket, Status status) {
-    if (OpenRun& run = at(ticket); run.status.ok()) run.status = std::move(status);
+    OpenRun& run = at(ticket);
+    if (run.status.ok() || status.code() == StatusCode::kConditionFailed) run.status = std::move(status);
   }
 
   // Returns the run if this was its last change. It must then be answered.

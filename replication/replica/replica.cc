@@ -251,8 +251,8 @@ Status Replica::check_replaces_all(const Merge& merge, const RecordHead& newest)
   };
   if (planted(Plant::kRunCountsAnyCopy)) return {};
   if (std::all_of(newest.dots.begin(), newest.dots.end(), is_known)) return {};
-  return unavailable(
-      cat("holds a version of key ", display_key(merge.put.key), " that the import has not replaced"));
+  return condition_failed(
+      cat("holds a version of key ", display_key(merge.put.key), " that the import has not replaced"), 0);
 }
 
 // The run's records may not be on the disk yet, even those that were here already.

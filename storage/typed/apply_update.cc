@@ -8,6 +8,7 @@
 
 #include "base/plants.h"
 #include "base/text.h"
+#include "ringkv/whole_key_types.h"
 #include "storage/typed/renewed_values.h"
 #include "storage/typed/state_codec.h"
 #include "storage/typed/typed_state.h"
@@ -226,12 +227,13 @@ class Updater {
     const uint64_t from_ms = moment_.now_ms + moment_.doubt_ms;
     const auto ms = static_cast<uint64_t>(expiry.ms);
     if (expiry.kind == Expiry::Kind::kNever) return 0;
-    if (expiry.kind == Expiry::Kind::kAt) return expiry.ms <= 0 || ms <= moment_.now_ms ? 1 : ms;
+    if (expiry.kind == Expiry::Kind::kAt)
+      return expiry.ms <= 0 || ms <= moment_.now_ms ? 1 : std::min(ms, kExpiryMsMax);
     if (expiry.kind != Expiry::Kind::kAfter)
       return moment_.bucket_ttl_ms == 0 ? 0 : from_ms + moment_.bucket_ttl_ms;
     if (expiry.ms <= 0) return 1;
     if (from_ms + ms > std::numeric_limits<int64_t>::max()) return std::nullopt;
-    return from_ms + ms;
+    return std::min(from_ms + ms, kExpiryMsMax);
   }
 
   void set_expiry(uint64_t expires_at_ms) {

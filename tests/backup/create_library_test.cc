@@ -100,7 +100,7 @@ TEST_F(EmbeddedBackup, ACutShowsItsMomentUntilItIsDestroyed) {
     values.push_back(key.whole.siblings.at(0).value);
     return Status();
   };
-  EXPECT_EQ(walk_bucket(*db_, options, collect), Status());
+  EXPECT_EQ(walk_bucket(*db_, options, collect).status(), Status());
   EXPECT_EQ(values, std::vector<std::string>{"old"});
 
   cut.reset();

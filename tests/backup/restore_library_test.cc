@@ -68,6 +68,17 @@ TEST_F(EmbeddedRestore, DoesNotContinueInABucketThatWasMadeAgain) {
   EXPECT_EQ(restore_backup(*db_, backups_, resumable_).status.code(), StatusCode::kInvalidArgument);
 }
 
+TEST_F(EmbeddedRestore, FailsIfItsBucketIsMadeAgainMeanwhile) {
+  RestoreOptions options;
+  options.on_progress = [this](const BackupProgress& now) {
+    if (now.phase != "restoring" || now.keys != 10) return true;
+    return Admin(*db_).drop_bucket("carts").ok() && Admin(*db_).create_bucket({.name = "carts"}).ok();
+  };
+
+  EXPECT_EQ(restore_backup(*db_, backups_, options).status,
+            unavailable("bucket 'carts' was dropped during the restore"));
+}
+
 // The restore has found the bucket empty, and the client's keys come before the restore's writes.
 TEST_F(EmbeddedRestore, KeepsWhatAClientWritesToAConsistentBucketMeanwhile) {
   ASSERT_EQ(Admin(*db_).create_bucket({.name = "names", .conflict = "consistent"}).code(), StatusCode::kOk);

@@ -413,6 +413,17 @@ class SeveralSeries(TwoNodes):
             self.assertEqual(self.values(self.target, bucket), values)
             self.compare(self.target, "--bucket", bucket)
 
+    def test_a_consistent_bucket_needs_an_id_if_only_an_older_backup_has_a_moment(self):
+        self.ctl(self.source, "bucket", "create", "bank", "--conflict", "consistent")
+        older = self.back_up(self.source).name
+        newest = self.back_up(self.source, "--moment", "off").name
+
+        for words in ((), ("--bucket", "bank")):
+            self.assertRegex(self.refusal(self.target, *words, code=WRONG_USE),
+                             f"(?s)half of an atomic write.*\n  {newest} .*\n  {older} ")
+        self.assertEqual(self.restore(self.target, "--bucket", "carts"), {"written": 1})
+        self.assertEqual(self.restore(self.target, newest, "--mode", "missing"), {"written": 1, "skipped": 1})
+
     def test_backups_of_two_clusters_need_an_id(self):
         theirs = self.back_up(self.target, "--full").name
         for words in ((), ("--bucket", "")):

@@ -155,10 +155,9 @@ await test("disposal releases a lock, and closes a mirror", async () => {
   await assert.rejects(mirror.changes(), { code: "CLOSED" });
 });
 
-await test("a key may expire after the year 9999", async () => {
-  const expiry = new Date(1e15);
-  await db.update("far", [Operation.set("v"), Operation.expire(expiry)]);
-  assert.equal((await db.get("far")).expiresAt?.getTime(), expiry.getTime());
+await test("an expiry after the year 9999 becomes the end of that year", async () => {
+  await db.update("far", [Operation.set("v"), Operation.expire(new Date(1e15))]);
+  assert.equal((await db.get("far")).expiresAt?.toISOString(), "9999-12-31T23:59:59.999Z");
 });
 
 /** @param {import("node:net").Server} server */

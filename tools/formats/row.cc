@@ -12,7 +12,6 @@ namespace {
 
 constexpr size_t kRemarksMax = 20;
 constexpr uint64_t kPlacesOfRemarkMax = 3;
-constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;  // the end of the year 9999
 
 }  // namespace
 

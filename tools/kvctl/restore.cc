@@ -8,7 +8,6 @@
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/backup_progress.h"
-#include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/flags/backup_flags.h"
 #include "tools/kvctl/flags/command_line.h"
 #include "tools/kvctl/repository/snapshots.h"
@@ -50,14 +49,7 @@ std::string restored_text(const RestoreReport& report, bool dry_run) {
   const std::string would_be = dry_run ? "would be " : "";
   return subject + report.id + ": " + counted(report.written, "key") + ' ' + would_be + "written" +
          also(report.deleted, would_be + "deleted") + also(report.skipped, "skipped") +
-         also(report.expired, "expired") + also(report.failures.size(), "failed");
-}
-
-// A login that may not see hints is refused by the restore itself, and needs no note about them.
-Status warn_of_unseen_writes(Session& session) {
-  const Result<bool> may_monitor = session.may_monitor();
-  if (!may_monitor.ok()) return may_monitor.status();
-  return *may_monitor ? warn_of_hints(session, "the restore can't see or replace writes") : Status();
+         also(report.expired, "expired") + also(report.failed, "failed");
 }
 
 void print_comparison(const ComparisonReport& report) {
@@ -85,7 +77,6 @@ int run_restore(Session& session, const RestoreVerb& verb) {
     if (Status status = download_snapshot(verb.download, verb.snapshot, verb.directory); !status.ok())
       return fail(status);
   }
-  if (Status status = warn_of_unseen_writes(session); !status.ok()) return fail(status);
   BackupMeter meter;
   options.timeout = session.target().timeout;
   options.progress_directory = restore_progress_directory();
@@ -104,7 +95,9 @@ int run_restore(Session& session, const RestoreVerb& verb) {
   for (const RestoreFailure& failure : report.failures)
     complain(key_in_bucket(failure.key, failure.bucket) + " failed: " + failure.why.to_string());
   const int exit_code = report.status.ok() ? kDone : fail(report.status);
-  if (exit_code != kDone && !options.dry_run) complain("repeat the command to continue the restore");
+  const bool has_only_refusals = report.failed > 0 && report.failed == report.refused;
+  if (exit_code != kDone && !options.dry_run && !has_only_refusals)
+    complain("repeat the command to continue the restore");
   line_out(session.target().json ? to_json(report) : restored_text(report, options.dry_run));
   return exit_code;
 }
@@ -191,8 +184,11 @@ void add_restore(CommandLine& line) {
       "It verifies the backup, checks the cluster, makes the missing buckets, and then writes the keys of "
       "all buckets, or of the one of --bucket. After an interruption, the same command goes on within 24 "
       "hours. Keys that fail are named, and the exit code is then 3, or 4 if they may have been written.\n"
+      "It first waits up to 60 s for the hints that may have counted towards W. If those remain, or too few "
+      "owners answer, older values may survive. It then writes what it can, and exits with 3.\n"
       "It needs an ID if DIR has backups of several clusters, or if the newest backup has only one bucket "
-      "and older ones have others. It needs the role admin.\n"
+      "and older ones have others. It also needs one for a consistent bucket if only an older backup has a "
+      "moment. It needs the role admin.\n"
       "Clients can see a restore that is half done, and must not use contexts that they got before it. After "
       "the first restore, the cluster can't be downgraded to release 0.1.0.",
       "kvctl restore /var/backups/ringkv\n"

@@ -127,6 +127,7 @@ void fill(const PutReceipt& receipt, wire::ClientReply& reply, ValueList&) {
   message.set_context(receipt.context.bytes());
   if (!receipt.operation_id.empty()) message.set_operation_id(receipt.operation_id);
   message.set_revision(receipt.revision);
+  message.set_unconfirmed(receipt.unconfirmed);
   for (const Acknowledgement& ack : receipt.acks) {
     wire::Acknowledgement& item = *message.add_acks();
     item.set_node(ack.node);
@@ -138,6 +139,7 @@ void fill(const PutReceipt& receipt, wire::ClientReply& reply, ValueList&) {
 Result<ClientReply::Body> body_from(const wire::Receipt& message) {
   PutReceipt receipt{
       message.epoch(), Context(message.context()), {}, message.operation_id(), message.revision()};
+  receipt.unconfirmed = message.unconfirmed();
   receipt.acks.reserve(static_cast<size_t>(message.acks_size()));
   for (const wire::Acknowledgement& item : message.acks()) {
     if (item.kind() > static_cast<uint32_t>(Acknowledgement::Kind::kHint))

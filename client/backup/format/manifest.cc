@@ -13,6 +13,7 @@
 #include "client/api/json/json_document.h"
 #include "client/backup/format/backup_id.h"
 #include "client/backup/format/lines.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::backup {
 namespace {
@@ -20,7 +21,6 @@ namespace {
 // A parsed value takes many times its text, so the size of the file alone is no bound on memory.
 constexpr size_t kManifestValuesMax = 200'000;
 constexpr int kManifestDepthMax = 8;
-constexpr uint64_t kManifestTimeMax = 253'402'300'799'999;  // the end of the year 9999
 
 // Unlike the ordered type, this one finds a field in logarithmic time.
 using ParsedJson = nlohmann::json;
@@ -178,8 +178,8 @@ Manifest head_from(const ParsedJson& json) {
     manifest.bucket = text_field(json, "bucket");
     require(is_bucket_name(*manifest.bucket), "bucket");
   }
-  manifest.started_at_ms = number_field(json, "started_at_ms", kManifestTimeMax);
-  manifest.ended_at_ms = number_field(json, "ended_at_ms", kManifestTimeMax);
+  manifest.started_at_ms = number_field(json, "started_at_ms", kExpiryMsMax);
+  manifest.ended_at_ms = number_field(json, "ended_at_ms", kExpiryMsMax);
   manifest.degraded = field_of(json, "degraded", ParsedJson::value_t::boolean).get<bool>();
   manifest.warnings = texts_field(json, "warnings");
   return manifest;

@@ -43,13 +43,15 @@ class ClusterComparison {
     const ExportOptions keys{
         .bucket = bucket, .first_token = span.first, .last_token = span.last, .timeout = options_.timeout};
     const auto parts = static_cast<double>(spans_.size() * buckets_.size());
-    return walk_bucket(store_, keys, [&](ExportedKey found) {
+    const Result<std::string> degraded = walk_bucket(store_, keys, [&](ExportedKey found) {
       progress_ = {progress_.phase, progress_.keys + 1, progress_.bytes + payload_bytes(found.whole),
                    (parts_done_ + share_of_span(span, found.token)) / parts};
       drop_expired_siblings(found.whole, selection_.clock);
       if (!found.whole.siblings.empty()) compare_key(bucket, found, index);
       return show_progress();
     });
+    if (!degraded.ok() || degraded->empty()) return degraded.status();
+    return unavailable("too few members are up to compare the cluster with a backup: " + *degraded);
   }
 
   void compare_key(const std::string& bucket, const ExportedKey& found, KeyIndex& index) {

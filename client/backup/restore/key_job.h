@@ -10,8 +10,8 @@ namespace ringkv::backup {
 enum class RestoreAction : uint8_t {
   kWrite,
   kWriteIfAbsent,
-  // The same, but only a get may find the key. A get repairs a key that an interrupted restore has left on
-  // too few owners.
+  // The same, but a get must find the key, because a get repairs a key that an interrupted restore has left
+  // on too few owners. If it finds nothing, the action becomes kWriteIfPartial.
   kWriteUnlessConfirmed,
   kWriteIfDifferent,
   kWriteIfPartial,  // Writes unless the cluster has a value in the key that the backup lacks.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <functional>
-#include <set>
+#include <optional>
 #include <utility>
 
 #include "base/plants.h"
@@ -12,6 +12,8 @@
 #include "client/backup/backup_choice.h"
 #include "client/backup/bucket_walk.h"
 #include "client/backup/clock_checks.h"
+#include "client/backup/cluster_survey.h"
+#include "client/backup/restore/drop_watch.h"
 #include "client/backup/restore/key_indexer.h"
 #include "client/backup/restore/restore_buckets.h"
 #include "client/backup/restore/restore_journal.h"
@@ -43,23 +45,14 @@ Status check_may_restore(Admin admin) {
 }
 
 // Leaves out the selected buckets that the cluster lacks.
-BucketGenerations target_generations(const Selection& selection, const Survey& survey) {
+BucketGenerations target_generations(const Selection& selection, const std::vector<SurveyedBucket>& present) {
   BucketGenerations generations;
   for (const auto& names : selection.buckets) {
-    for (const SurveyedBucket& bucket : survey.buckets) {
+    for (const SurveyedBucket& bucket : present) {
       if (bucket.settings.name == names.second) generations[names.second] = bucket.generation;
     }
   }
   return generations;
-}
-
-// A bucket of the target must have the backup's conflict rule, so the manifest tells which are consistent.
-std::set<std::string> consistent_targets(const Manifest& manifest, const Selection& selection) {
-  std::set<std::string> names;
-  for (const SurveyedBucket& bucket : target_buckets(manifest, selection)) {
-    if (is_consistent(bucket.settings)) names.insert(bucket.settings.name);
-  }
-  return names;
 }
 
 // The part of a restore that follows the verification of the backup.
@@ -74,12 +67,11 @@ class RestoreRun {
         survey_(std::move(survey)),
         ring_(std::move(ring)),
         streams_(streams_for(chain, ring_)),
-        existing_(target_generations(selection, survey_)),
+        existing_(target_generations(selection, survey_.buckets)),
         report_(report),
         selection_(std::move(selection)),
         journal_(options, chain.newest(), survey_.cluster_id, existing_, selection_.clock, streams_),
-        writer_(store, options, {consistent_targets(chain.newest(), selection_), layout()}, journal_,
-                report) {
+        writer_(store, options, target(), journal_, report) {
     selection_.expiry_shift_ms = journal_.expiry_shift_ms();
   }
 
@@ -90,7 +82,9 @@ class RestoreRun {
     if (status.ok() && options_.mode == RestoreMode::kExact && selection_.backups_skipped == 0)
       status = delete_other_keys();
     writer_.drain();
-    if (!report_.failures.empty()) status = failure_summary(status);
+    if (status.ok() && drops_) status = drops_->check_with_all_members();
+    if (report_.failed > 0) status = failure_summary(status);
+    if (status.ok()) status = check_nothing_has_survived();
     if (status.ok()) {
       journal_.remove();
     } else {
@@ -105,14 +99,23 @@ class RestoreRun {
   using TargetVisit =
       std::function<Status(const std::string& bucket, ExportedKey found, const KeyIndex::Entry* entry)>;
 
-  RunGatherer::Layout layout() const {
-    return {ring_.partitions, changes_tokens(chain_, selection_) ? std::nullopt : std::optional(streams_)};
+  // A bucket of the target must have the backup's conflict rule, so the manifest tells which are consistent.
+  RestoreWriter::Target target() const {
+    RestoreWriter::Target target;
+    for (const SurveyedBucket& bucket : target_buckets(chain_.newest(), selection_)) {
+      if (is_consistent(bucket.settings)) target.consistent_buckets.insert(bucket.settings.name);
+      if (!existing_.contains(bucket.settings.name)) target.new_buckets.insert(bucket.settings.name);
+    }
+    target.layout = {ring_.partitions,
+                     changes_tokens(chain_, selection_) ? std::nullopt : std::optional(streams_)};
+    return target;
   }
 
   Status prepare_target() {
     Admin admin(store_, options_.timeout);
     const Result<BucketPlan> plan = plan_buckets(chain_.newest(), selection_, survey_, ring_);
     if (!plan.ok()) return plan.status();
+    if (Status status = wait_for_hints(); !status.ok()) return status;
     if (options_.mode == RestoreMode::kEmpty) {
       Status status = journal_.resumes() ? check_has_only_restored_keys() : check_is_empty();
       if (!status.ok()) return status;
@@ -126,12 +129,49 @@ class RestoreRun {
     for (const BucketInfo& bucket : plan->to_create) {
       if (Status status = admin.create_bucket(bucket); !status.ok()) return status;
     }
-    const Result<Survey> survey = WholeKeys(store_).survey({.timeout = options_.timeout});
+    const Result<ClusterSurvey> survey = survey_cluster(store_, {.timeout = options_.timeout});
     if (!survey.ok()) return survey.status();
-    journal_.begin(target_generations(selection_, *survey));
+    // The buckets that were there keep the generations in which they were checked.
+    BucketGenerations generations = existing_;
+    generations.merge(target_generations(selection_, survey->buckets));
+    drops_.emplace(store_, options_.timeout, generations, survey->epoch);
+    journal_.begin(std::move(generations));
     if (!journal_.failure().ok())
       warn("this restore can't be resumed if it is interrupted: " + journal_.failure().message());
     return {};
+  }
+
+  // Neither a new bucket nor a consistent one has hints.
+  Status wait_for_hints() {
+    const auto may_have_hints = [this](const SurveyedBucket& bucket) {
+      return existing_.contains(bucket.settings.name) && !is_consistent(bucket.settings);
+    };
+    if (std::none_of(survey_.buckets.begin(), survey_.buckets.end(), may_have_hints)) return {};
+    const Result<ClusterSurvey> survey = survey_after_hints(store_, {.hints_timeout = options_.hints_timeout,
+                                                                     .timeout = options_.timeout,
+                                                                     .on_progress = options_.on_progress});
+    if (!survey.ok()) return survey.status();
+    if (survey->hints > 0)
+      note_doubt(cat(counted(survey->hints, "hint"), " had not been delivered at the start"));
+    return {};
+  }
+
+  void note_doubt(const std::string& reason) {
+    if (doubt_.empty()) doubt_ = reason;
+  }
+
+  Status check_nothing_has_survived() {
+    if (writer_.unconfirmed() > 0)
+      note_doubt(cat("too few owners have answered for ", counted(writer_.unconfirmed(), "key")));
+    if (doubt_.empty()) return {};
+    return unavailable(cat("the restore is incomplete, because values from before it may survive: ", doubt_,
+                           "; it can be completed once all members are up"));
+  }
+
+  Status walk(const ExportOptions& keys, const std::function<Status(ExportedKey)>& visit) {
+    const Result<std::string> degraded = walk_bucket(store_, keys, visit);
+    if (degraded.ok()) note_doubt(*degraded);
+    return degraded.status();
   }
 
   Status check_is_empty() {
@@ -140,7 +180,7 @@ class RestoreRun {
         return invalid_argument(cat(bucket_phrase(bucket.first), " is not empty: it has the key ",
                                     display_key(found.whole.key), ". ", kOtherModesAdvice));
       };
-      if (Status status = walk_bucket(store_, keys_of(bucket.first, {}), refuse); !status.ok()) return status;
+      if (Status status = walk(keys_of(bucket.first, {}), refuse); !status.ok()) return status;
     }
     return {};
   }
@@ -196,7 +236,7 @@ class RestoreRun {
         bool awaits_answers = true;
         if (planted(Plant::kJournalBeforeRuns)) awaits_answers = false;
         if (awaits_answers) writer_.drain();
-        journal_.advance(report_.failures.empty() ? progress.keys : 0);
+        journal_.advance(report_.failed == 0 ? progress.keys : 0);
         journal_due = std::chrono::steady_clock::now() + kJournalInterval;
       }
       return may_go_on(progress);
@@ -219,6 +259,7 @@ class RestoreRun {
 
   Status delete_other_keys() {
     writer_.drain();
+    if (Status status = drops_ ? drops_->check_with_all_members() : Status(); !status.ok()) return status;
     const auto delete_other = [this](const std::string& bucket, ExportedKey found,
                                      const KeyIndex::Entry* entry) {
       if (entry == nullptr) writer_.add(Action::kDelete, {bucket, found.token, std::move(found.whole)});
@@ -241,7 +282,7 @@ class RestoreRun {
       for (const auto& bucket : existing_) {
         ExportOptions keys = keys_of(bucket.first, span);
         keys.values = values;
-        Status walked = walk_bucket(store_, keys, [&](ExportedKey found) {
+        Status walked = walk(keys, [&](ExportedKey found) {
           progress = {phase, progress.keys + 1, progress.bytes + payload_bytes(found.whole),
                       (parts_done + share_of_span(span, found.token)) / parts};
           const KeyIndex::Entry* entry = index->find(found.token, bucket.first, found.whole.key);
@@ -264,8 +305,9 @@ class RestoreRun {
             .timeout = options_.timeout};
   }
 
-  Status may_go_on(const BackupProgress& progress) const {
+  Status may_go_on(const BackupProgress& progress) {
     if (writer_.has_given_up()) return unavailable("it has stopped early because of these failures");
+    if (Status status = drops_ ? drops_->check_if_due() : Status(); !status.ok()) return status;
     return !options_.on_progress || options_.on_progress(progress) ? Status() : stopped_by_caller();
   }
 
@@ -276,7 +318,8 @@ class RestoreRun {
       return failure.why.code() == StatusCode::kUnknownOutcome;
     });
     return {is_unknown ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable,
-            cat("the restore is incomplete: ", counted(failures.size(), "key"), " failed",
+            cat("the restore is incomplete: ", counted(report_.failed, "key"), " failed",
+                report_.refused == 0 ? "" : cat(", of which the cluster has refused ", report_.refused),
                 stop.ok() ? "" : "; " + stop.message())};
   }
 
@@ -298,6 +341,8 @@ class RestoreRun {
   Selection selection_;
   RestoreJournal journal_;
   RestoreWriter writer_;
+  std::optional<DropWatch> drops_;  // from the first write on
+  std::string doubt_;               // This says why older values may survive the restore.
 };
 
 Status verify_and_restore(Store& store, const std::string& path, const std::optional<std::string>& since,
@@ -311,6 +356,10 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   const Result<std::string> id =
       choose_backup(*directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms()});
   if (!id.ok()) return id.status();
+  if (options.id.empty()) {
+    if (Status status = check_no_moment_is_passed_over(*directory, *id, options.bucket); !status.ok())
+      return status;
+  }
   const Result<Chain> chain =
       verified_chain(*directory, *id, options.on_progress, {.bucket = options.bucket});
   if (!chain.ok()) return chain.status();

@@ -13,7 +13,7 @@ std::string to_json(const RestoreReport& report) {
                    {"skipped", report.skipped},
                    {"expired", report.expired},
                    {"deleted", report.deleted},
-                   {"failed", report.failures.size()}});
+                   {"failed", report.failed}});
 }
 
 std::string to_json(const ComparisonReport& report) {

@@ -31,6 +31,16 @@ bool is_part_of(const WholeKey& found, const WholeKey& whole) {
          });
 }
 
+// This stands for an unconfirmed receipt, so that the window repeats the write.
+Status unconfirmed_write() { return unknown_outcome("too few owners have answered"); }
+
+// Whether the cluster has refused this key, and would take others.
+bool is_refusal(const Status& why) {
+  if (why.reason() == StatusReason::kNoSuchBucket) return false;
+  return why.code() == StatusCode::kInvalidArgument || why.code() == StatusCode::kTooLarge ||
+         why.code() == StatusCode::kTooManySiblings || why.reason() == StatusReason::kRecordTooLarge;
+}
+
 }  // namespace
 
 RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options, Target target,
@@ -38,6 +48,7 @@ RestoreWriter::RestoreWriter(Store& store, const RestoreOptions& options, Target
     : store_(store),
       options_(options),
       consistent_buckets_(std::move(target.consistent_buckets)),
+      new_buckets_(std::move(target.new_buckets)),
       journal_(journal),
       report_(report),
       cluster_(store, options.timeout),
@@ -75,7 +86,14 @@ void RestoreWriter::drain() {
 }
 
 bool RestoreWriter::has_given_up() const {
-  return is_forbidden_ || report_.failures.size() >= kRestoreFailuresMax;
+  return is_forbidden_ || report_.failed - report_.refused >= kRestoreFailuresMax;
+}
+
+// Other keys are exported. A get shows only the first expiry, and with a small r it can miss an acknowledged
+// write.
+bool RestoreWriter::is_read_by_get(const KeyJob& job) const {
+  return job.action == RestoreAction::kWriteUnlessConfirmed ||
+         (job.action == RestoreAction::kWriteIfAbsent && is_consistent(job));
 }
 
 // The journal must learn when a partial key is complete, and only single keys tell it.
@@ -143,17 +161,17 @@ void RestoreWriter::abandon_singles() {
 }
 
 void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
-  if (job.action == RestoreAction::kWriteIfAbsent || job.action == RestoreAction::kWriteUnlessConfirmed) {
+  if (is_read_by_get(job)) {
     BackupRequests::send(store_,
                          ClientGet{.bucket = job.key.bucket, .key = job.key.whole.key, .is_of_restore = true},
                          options_.timeout, [reply = std::move(reply)](ClientReply answer) {
                            const Result<GetResult> got = result_from<GetResult>(std::move(answer));
                            reply(got.ok() ? Result(Found{.exists = got->found()}) : got.status());
                          });
-  } else if (job.action == RestoreAction::kWriteIfDifferent || job.action == RestoreAction::kWriteIfPartial) {
-    // A get would not do. It shows only the first expiry, and with a small r it can miss an acknowledged
-    // write.
-    send_export(export_of_key({job.key.token, job.key.bucket, job.key.whole.key}), std::move(reply));
+  } else if (job.action != RestoreAction::kWrite && job.action != RestoreAction::kDelete) {
+    ExportOptions request = export_of_key({job.key.token, job.key.bucket, job.key.whole.key});
+    request.values = job.action != RestoreAction::kWriteIfAbsent;
+    send_export(std::move(request), std::move(reply));
   } else if (options_.dry_run) {
     reply(Found());
   } else if (job.action == RestoreAction::kDelete) {
@@ -175,10 +193,18 @@ void RestoreWriter::send(RunJob& run, Window::Reply reply) {
 }
 
 void RestoreWriter::send_write(ClientPut put, Window::Reply reply) {
-  BackupRequests::send(store_, std::move(put), options_.timeout,
-                       [reply = std::move(reply)](const ClientReply& answer) {
-                         reply(answer.status.ok() ? Result(Found()) : answer.status);
-                       });
+  Store::Callback<PutReceipt> done = receiver(put.bucket, std::move(reply));
+  BackupRequests::send(
+      store_, std::move(put), options_.timeout,
+      [done = std::move(done)](ClientReply answer) { done(result_from<PutReceipt>(std::move(answer))); });
+}
+
+Store::Callback<PutReceipt> RestoreWriter::receiver(const std::string& bucket, Window::Reply reply) const {
+  return
+      [is_new = new_buckets_.contains(bucket), reply = std::move(reply)](const Result<PutReceipt>& receipt) {
+        if (!receipt.ok()) return reply(receipt.status());
+        reply(receipt->unconfirmed && !is_new ? unconfirmed_write() : Result(Found()));
+      };
 }
 
 void RestoreWriter::send_export(ExportOptions request, Window::Reply reply) {
@@ -197,31 +223,37 @@ void RestoreWriter::send_import(KeyJob& job, Window::Reply reply) {
   // These modes must not replace a client's key. The condition also protects one that has just been written.
   if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
     import.if_revision = 0;
-  WholeKeys(store_).import_key(job.key.whole, import,
-                               [reply = std::move(reply)](const Result<PutReceipt>& done) {
-                                 reply(done.ok() ? Result(Found()) : done.status());
-                               });
+  WholeKeys(store_).import_key(job.key.whole, import, receiver(job.key.bucket, std::move(reply)));
 }
 
 // Repeating an import or a delete gives the same state, so a success settles an earlier unknown outcome.
 BulkStep RestoreWriter::on_answer(KeyJob& job, const Result<Found>& answer, bool may_repeat) {
   const StatusCode code = answer.status().code();
   job.may_be_applied |= code == StatusCode::kUnknownOutcome;
+  // Once one key has stayed unconfirmed, the restore can't succeed, so the other keys don't wait.
+  if (answer.status() == unconfirmed_write() && (!may_repeat || unconfirmed_ > 0)) {
+    ++unconfirmed_;
+    return on_written(job);
+  }
   if (may_repeat) return BulkStep::kRepeat;
   // The key is there. A client has written it, or an earlier try whose outcome was unknown.
   if (code == StatusCode::kConditionFailed) return skip();
   if (!answer.ok() && code != StatusCode::kNotFound) return fail(job, answer.status());
   if (answer.ok() && answer->page) return on_exported(job, *answer->page);
-  if (job.action == RestoreAction::kWrite) {
-    ++report_.written;
-    journal_.note_complete(job.key.bucket, job.key.whole.key);
-    return BulkStep::kDone;
-  }
+  if (!is_read_by_get(job)) return on_written(job);
+  if (answer.ok() && answer->exists) return skip();
+  job.action = is_consistent(job) ? RestoreAction::kWrite : RestoreAction::kWriteIfPartial;
+  return BulkStep::kContinue;
+}
+
+BulkStep RestoreWriter::on_written(const KeyJob& job) {
   if (job.action == RestoreAction::kDelete) {
     ++report_.deleted;
-    return BulkStep::kDone;
+  } else {
+    ++report_.written;
+    journal_.note_complete(job.key.bucket, job.key.whole.key);
   }
-  return answer.ok() && answer->exists ? skip() : write_next(job);
+  return BulkStep::kDone;
 }
 
 // A single key reads its owners first, names its own error, and has all the retries.
@@ -233,8 +265,9 @@ BulkStep RestoreWriter::on_answer(RunJob& run, const Result<Found>& answer, bool
     queue_singles(std::move(removed.singles));
     return run.size() == 0 ? BulkStep::kDone : BulkStep::kContinue;
   }
-  if (answer.ok()) {
+  if (answer.ok() || (answer.status() == unconfirmed_write() && unconfirmed_ > 0)) {
     report_.written += run.size();
+    if (!answer.ok()) unconfirmed_ += run.size();
     return BulkStep::kDone;
   }
   const StatusCode code = answer.status().code();
@@ -250,6 +283,7 @@ BulkStep RestoreWriter::on_exported(KeyJob& job, const ExportPage& page) {
   const auto found = std::find_if(page.keys.begin(), page.keys.end(),
                                   [&whole](const ExportedKey& one) { return one.whole.key == whole.key; });
   if (found == page.keys.end()) return write_next(job);
+  if (job.action == RestoreAction::kWriteIfAbsent) return skip();
   if (job.action == RestoreAction::kWriteIfDifferent) {
     if (found->whole != whole || !page.degraded.empty()) return write_next(job);
   } else if (is_part_of(found->whole, whole)) {
@@ -277,6 +311,8 @@ BulkStep RestoreWriter::fail(const KeyJob& job, const Status& why) {
   // consistent bucket, a get shows only what a majority holds.
   if (job.may_be_applied && job.action == RestoreAction::kWrite && !is_consistent(job))
     journal_.mark_partial(job.key.bucket, job.key.whole.key);
+  ++report_.failed;
+  if (is_refusal(why) && ++report_.refused > kRestoreRefusalsNamedMax) return BulkStep::kDone;
   report_.failures.push_back(
       {job.key.bucket, job.key.whole.key, job.may_be_applied ? unknown_outcome(why.message()) : why});
   return BulkStep::kDone;

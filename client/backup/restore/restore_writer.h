@@ -27,6 +27,7 @@ class RestoreWriter {
  public:
   struct Target {
     std::set<std::string> consistent_buckets;  // by their names in the cluster
+    std::set<std::string> new_buckets;         // The restore makes these, so they have no older values.
     RunGatherer::Layout layout;
   };
 
@@ -41,6 +42,8 @@ class RestoreWriter {
 
   // True once further keys would most likely fail too.
   bool has_given_up() const;
+  // The number of written or deleted keys of which an older value may have survived.
+  uint64_t unconfirmed() const { return unconfirmed_; }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -55,6 +58,7 @@ class RestoreWriter {
   using Window = BulkWindow<Job, Found>;
 
   bool is_consistent(const KeyJob& job) const { return consistent_buckets_.contains(job.key.bucket); }
+  bool is_read_by_get(const KeyJob& job) const;
   bool may_join_run(const KeyJob& job) const;
   Clock::duration cost_of(uint64_t bytes);
   void pay_for(KeyJob& job);
@@ -69,9 +73,11 @@ class RestoreWriter {
   void send_export(ExportOptions request, Window::Reply reply);
   void send_import(KeyJob& job, Window::Reply reply);
   void send_write(ClientPut put, Window::Reply reply);
+  Store::Callback<PutReceipt> receiver(const std::string& bucket, Window::Reply reply) const;
 
   BulkStep on_answer(KeyJob& job, const Result<Found>& answer, bool may_repeat);
   BulkStep on_answer(RunJob& run, const Result<Found>& answer, bool may_repeat);
+  BulkStep on_written(const KeyJob& job);
   BulkStep on_exported(KeyJob& job, const ExportPage& page);
   static BulkStep write_next(KeyJob& job);
   BulkStep skip();
@@ -80,6 +86,7 @@ class RestoreWriter {
   Store& store_;
   const RestoreOptions& options_;
   const std::set<std::string> consistent_buckets_;
+  const std::set<std::string> new_buckets_;
   RestoreJournal& journal_;
   RestoreReport& report_;
 
@@ -91,6 +98,7 @@ class RestoreWriter {
   Clock::time_point paid_until_;  // when the rate allows the next key
   bool takes_runs_ = true;        // until the cluster has said otherwise
   bool is_forbidden_ = false;
+  uint64_t unconfirmed_ = 0;
 };
 
 }  // namespace ringkv::backup

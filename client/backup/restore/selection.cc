@@ -1,5 +1,6 @@
 #include "client/backup/restore/selection.h"
 
+#include <algorithm>
 #include <deque>
 #include <numeric>
 #include <optional>
@@ -26,7 +27,8 @@ std::set<std::string> moved_buckets(const Chain& chain, const Selection& selecti
 
 void shift_expiry(WholeKey& whole, uint64_t shift_ms) {
   for (Sibling& sibling : whole.siblings) {
-    if (sibling.expires_at_ms != 0) sibling.expires_at_ms += shift_ms;
+    if (sibling.expires_at_ms == 0) continue;
+    sibling.expires_at_ms = std::min(sibling.expires_at_ms, kExpiryMsMax - shift_ms) + shift_ms;
   }
 }
 

@@ -245,7 +245,7 @@ TEST_F(ReplicaRuns, ACopyThatLeavesAVersionIsMergedButRefused) {
   finish();
 
   EXPECT_EQ(status_of<ReplicaPutAck>(),
-            unavailable("holds a version of key 'k' that the import has not replaced"));
+            condition_failed("holds a version of key 'k' that the import has not replaced", 0));
   EXPECT_EQ(stored().versions.size(), 2U);
 }
 
@@ -253,7 +253,7 @@ TEST_F(ReplicaRuns, ACopyThatLeavesATombstoneIsRefused) {
   store(with_version(kOld, {}, VersionKind::kTombstone));
   put_run(copy_of("k", with_version(kNew)));
   finish();
-  EXPECT_EQ(status_of<ReplicaPutAck>().code(), StatusCode::kUnavailable);
+  EXPECT_EQ(status_of<ReplicaPutAck>().code(), StatusCode::kConditionFailed);
 }
 
 TEST_F(ReplicaRuns, AnIncompleteOwnerNeitherStampsNorCounts) {

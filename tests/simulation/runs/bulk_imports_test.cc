@@ -66,10 +66,10 @@ TEST(BulkImports, FailIfTheirStamperHasMissedAnAcknowledgedWrite) {
   EXPECT_EQ(ring.held_by('2', "k").size(), 2U);
 }
 
-// Only n3 holds the old value, and a read of three owners would find it.
-TEST(BulkImports, NeedAsManyCopiesAsARead) {
-  RunRing ring({.name = "b", .r = 3, .w = 1});
-  ASSERT_EQ(ring.write('3', {.key = "k", .change = PutValue{"missed"}}, "3"), Status());
+// Only n3 holds the old value, so the other two copies are good.
+TEST(BulkImports, FailIfAnyOwnerKeepsAVersion) {
+  RunRing ring;
+  ASSERT_EQ(ring.write('3', {.key = "k", .change = PutValue{"missed"}, .w = 1}, "3"), Status());
   ring.mail.also_lost = of_type(FrameType::kReplicaPut);
 
   EXPECT_EQ(ring.write('1', RunRing::run_of({"k"})).code(), StatusCode::kUnknownOutcome);

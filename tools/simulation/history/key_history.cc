@@ -95,7 +95,11 @@ class Sorter {
     if (!is_ok(operation) || receipt == nullptr) return;
     write.acknowledged = true;
     learn(write, operation.completed, operation.completed_at);
-    if (operation.is_in_run) write.check_of_run = look_between(operation, operation);
+    if (receipt->unconfirmed) {
+      write.reads_first = false;
+    } else if (operation.is_in_run) {
+      write.check_of_run = look_between(operation, operation);
+    }
     take_acknowledgements(write, operation, *receipt);
     take_left(history, write, operation, *receipt);
   }
