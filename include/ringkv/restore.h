@@ -89,8 +89,9 @@ struct [[nodiscard]] RestoreReport {
   uint64_t deleted = 0;
   std::vector<RestoreFailure> failures = {};
   std::vector<std::string> warnings = {};
-  uint64_t failed = 0;   // This includes the refused keys that `failures` has no room for.
-  uint64_t refused = 0;  // These are the failed keys that another try would not help.
+  uint64_t failed = 0;         // This includes the refused keys that `failures` has no room for.
+  uint64_t refused = 0;        // These are the failed keys that another try would not help.
+  bool has_work_left = false;  // Something other than refused keys is left for another try.
 };
 
 // Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the

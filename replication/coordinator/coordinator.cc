@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/reads/scan_question.h"
+#include "replication/coordinator/restore_rules.h"
 
 namespace ringkv {
 namespace {
@@ -275,6 +276,7 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
       }
       return true;
     case OperationTable::Outcome::kApplied: {
+      if (must_be_written_anew(put, bucket)) break;
       const RingView& view = environment_.view;
       ClientReply reply;
       PutReceipt repeated =
@@ -312,6 +314,11 @@ bool Coordinator::answered_from_table(const Arrival& arrival, const ClientPut& p
 void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
                                  const BucketDescription& bucket, const Place& place, MessageOutbox& outbox) {
   if (put.is_atomic()) return atomic_writes_->look_for(arrival, put, outbox);
+  if (must_be_written_anew(put, bucket)) {
+    const Status why =
+        unknown_outcome(cat("key ", display_key(put.key), ": its answer was lost; import it again"));
+    return environment_.answer(arrival.requester, refusal(why), outbox);
+  }
   std::string outcome =
       put.traits().has_results() ? environment_.operations.outcome_of(scoped_operation(put)) : "";
   if (put.traits().has_results() && outcome.empty()) {

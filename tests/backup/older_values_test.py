@@ -89,6 +89,17 @@ class OlderValues(RestoreCase):
         self.restore(self.node, "--mode", "overwrite")
         self.expect_in_the_end(SAVED)
 
+    def test_mode_missing_writes_no_key_that_may_lie_on_an_owner_that_is_down(self):
+        self.start_cluster(3, "--r", "1", "--w", "1")
+        self.ctl(self.node, "--bucket", "b", "del", "key:199")
+        wait_converged(self.node)
+        self.stop("n3")
+
+        answer = self.ctl(self.node, "--timeout", "1s", "restore", self.backups, "--mode", "missing", "--prefix",
+                          "key:199", code=FAILED)
+
+        self.assertIn(b"0 keys written, 1 failed", answer.stdout)
+
     def test_hints_that_remain_fail_the_restore_and_those_that_can_be_delivered_are_awaited(self):
         self.start_cluster(4, "--w", "3")
         self.stop("n4")

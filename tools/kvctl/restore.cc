@@ -95,9 +95,7 @@ int run_restore(Session& session, const RestoreVerb& verb) {
   for (const RestoreFailure& failure : report.failures)
     complain(key_in_bucket(failure.key, failure.bucket) + " failed: " + failure.why.to_string());
   const int exit_code = report.status.ok() ? kDone : fail(report.status);
-  const bool has_only_refusals = report.failed > 0 && report.failed == report.refused;
-  if (exit_code != kDone && !options.dry_run && !has_only_refusals)
-    complain("repeat the command to continue the restore");
+  if (report.has_work_left && !options.dry_run) complain("repeat the command to continue the restore");
   line_out(session.target().json ? to_json(report) : restored_text(report, options.dry_run));
   return exit_code;
 }

@@ -62,6 +62,7 @@ struct WholeKeys::ImportRun {
   Store::Callback<PutReceipt> done;
   size_t siblings_sent = 0;
   std::optional<uint64_t> revision = {};  // that the last step has left; only in a consistent bucket
+  bool is_unconfirmed = false;            // Only the first step reads, so only its receipt can say that.
 };
 
 Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
@@ -112,8 +113,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
   if (!is_first && run->options.if_revision) put.if_revision = run->revision;
   if (!is_first && !run->revision) put.context = "";
   run->store.submit({std::move(put), timeout_from(run->options.timeout)}, [run, is_first](ClientReply reply) {
-    if (const auto* receipt = std::get_if<PutReceipt>(&reply.body))
+    if (auto* receipt = std::get_if<PutReceipt>(&reply.body)) {
       run->revision = revision_in(receipt->context.bytes());
+      if (is_first) run->is_unconfirmed = receipt->unconfirmed;
+      receipt->unconfirmed = run->is_unconfirmed;
+    }
     if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);
     if (reply.status.ok() || is_first) return run->done(result_from<PutReceipt>(std::move(reply)));
     run->done(unknown_outcome(cat("key ", display_key(run->whole.key),

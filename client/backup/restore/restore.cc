@@ -83,8 +83,9 @@ class RestoreRun {
       status = delete_other_keys();
     writer_.drain();
     if (status.ok() && drops_) status = drops_->check_with_all_members();
-    if (report_.failed > 0) status = failure_summary(status);
     if (status.ok()) status = check_nothing_has_survived();
+    report_.has_work_left = !status.ok() || report_.failed > report_.refused;
+    if (report_.failed > 0) status = failure_summary(status);
     if (status.ok()) {
       journal_.remove();
     } else {
@@ -151,6 +152,10 @@ class RestoreRun {
                                                                      .timeout = options_.timeout,
                                                                      .on_progress = options_.on_progress});
     if (!survey.ok()) return survey.status();
+    // A write that a hint has acknowledged lies on at least two members.
+    if (survey->silent_members.size() >= 2 && ring_.members.size() > ring_.replicas)
+      note_doubt(cat(short_list(survey->silent_members),
+                     " were down, and may hold writes that no other member has"));
     if (survey->hints > 0)
       note_doubt(cat(counted(survey->hints, "hint"), " had not been delivered at the start"));
     return {};
@@ -164,7 +169,7 @@ class RestoreRun {
     if (writer_.unconfirmed() > 0)
       note_doubt(cat("too few owners have answered for ", counted(writer_.unconfirmed(), "key")));
     if (doubt_.empty()) return {};
-    return unavailable(cat("the restore is incomplete, because values from before it may survive: ", doubt_,
+    return unavailable(cat("values from before the restore may survive, because ", doubt_,
                            "; it can be completed once all members are up"));
   }
 

@@ -171,7 +171,11 @@ void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
   } else if (job.action != RestoreAction::kWrite && job.action != RestoreAction::kDelete) {
     ExportOptions request = export_of_key({job.key.token, job.key.bucket, job.key.whole.key});
     request.values = job.action != RestoreAction::kWriteIfAbsent;
-    send_export(std::move(request), std::move(reply));
+    // If the owner of a client's value were missed here, the import could still reach it and replace the
+    // value.
+    const bool may_be_degraded =
+        job.action == RestoreAction::kWriteIfDifferent || new_buckets_.contains(job.key.bucket);
+    send_export(std::move(request), may_be_degraded, std::move(reply));
   } else if (options_.dry_run) {
     reply(Found());
   } else if (job.action == RestoreAction::kDelete) {
@@ -188,7 +192,7 @@ void RestoreWriter::send(KeyJob& job, Window::Reply reply) {
 }
 
 void RestoreWriter::send(RunJob& run, Window::Reply reply) {
-  if (run.needs_export()) return send_export(run.next_export(), std::move(reply));
+  if (run.needs_export()) return send_export(run.next_export(), /*may_be_degraded=*/true, std::move(reply));
   send_write(run.request(), std::move(reply));
 }
 
@@ -207,11 +211,14 @@ Store::Callback<PutReceipt> RestoreWriter::receiver(const std::string& bucket, W
       };
 }
 
-void RestoreWriter::send_export(ExportOptions request, Window::Reply reply) {
+void RestoreWriter::send_export(ExportOptions request, bool may_be_degraded, Window::Reply reply) {
   request.timeout = options_.timeout;
-  WholeKeys(store_).export_page(request, [reply = std::move(reply)](Result<ExportPage> page) {
-    reply(page.ok() ? Result(Found{.page = *std::move(page)}) : page.status());
-  });
+  WholeKeys(store_).export_page(request,
+                                [may_be_degraded, reply = std::move(reply)](Result<ExportPage> page) {
+                                  if (page.ok() && !page->degraded.empty() && !may_be_degraded)
+                                    return reply(unavailable(page->degraded));
+                                  reply(page.ok() ? Result(Found{.page = *std::move(page)}) : page.status());
+                                });
 }
 
 void RestoreWriter::send_import(KeyJob& job, Window::Reply reply) {

@@ -70,7 +70,7 @@ class RestoreWriter {
 
   void send(KeyJob& job, Window::Reply reply);
   void send(RunJob& run, Window::Reply reply);
-  void send_export(ExportOptions request, Window::Reply reply);
+  void send_export(ExportOptions request, bool may_be_degraded, Window::Reply reply);
   void send_import(KeyJob& job, Window::Reply reply);
   void send_write(ClientPut put, Window::Reply reply);
   Store::Callback<PutReceipt> receiver(const std::string& bucket, Window::Reply reply) const;

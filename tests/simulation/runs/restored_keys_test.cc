@@ -84,5 +84,16 @@ TEST(RestoredKeys, AreWrittenButUnconfirmedIfTooFewOwnersAnswer) {
   }
 }
 
+TEST(RestoredKeys, AreNotConfirmedByRepeatingTheirOperation) {
+  for (ClientPut write : each_write_of_a_restore()) {
+    RunRing ring({.name = "b", .r = 1, .w = 1});
+    ring.isolate('3');
+    write.operation = {1, 1};
+    ASSERT_EQ(ring.write('1', write), Status());
+
+    EXPECT_EQ(ring.write('1', write).code(), StatusCode::kUnknownOutcome) << write.traits().name;
+  }
+}
+
 }  // namespace
 }  // namespace ringkv::simulation

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/check.h"
 #include "base/requests/atomic_codec.h"
 #include "base/requests/atomic_turn.h"
 #include "base/text.h"
@@ -27,6 +28,19 @@ class AtomicJob final : public RespJob {
   Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override {
     if (key_by_key_ != nullptr) return key_by_key_->on_reply(run, tag, reply);
     return or_key_by_key(run, tag == kFirst ? on_first_reply(run, reply) : on_second_reply(run, reply));
+  }
+
+  bool can_repeat(size_t tag) const override {
+    if (key_by_key_ != nullptr) return key_by_key_->can_repeat(tag);
+    const auto is_get = [](const AtomicEntry& entry) { return entry.kind == AtomicEntry::Kind::kGet; };
+    return turn_ == nullptr && std::all_of(first_.begin(), first_.end(), is_get);
+  }
+
+  void repeat(RespRun& run, size_t tag) override {
+    if (key_by_key_ != nullptr) return key_by_key_->repeat(run, tag);
+    deadline_ = run.session().port.node.clock.now() + kRequestTimeoutDefault;
+    const Status submitted = submit(run, kFirst, first_);
+    CHECK(submitted.ok());  // The same entries were accepted before.
   }
 
  private:
