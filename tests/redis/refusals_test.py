@@ -116,6 +116,10 @@ class Databases(WithNode):
                 with self.subTest(commands):
                     self.assertIn("ERR", str(self.send(f"RESET; SELECT 2; {commands}")))
                     self.assertEqual(list(self.buckets()), [""])
+        refused = self.connection.call("EVAL", "return redis.call('INCRBYFLOAT', KEYS[1], 1)", 1, "k")
+        self.assertIn("consistent", refused)
+        self.assertEqual(self.connection.call("EVAL", "return redis.call('DEL', KEYS[1])", 1, "k"), 0)
+        self.assertEqual(list(self.buckets()), [""])
         self.kvctl("bucket", "create", "db2", "--conflict", "consistent")
         self.assertEqual(self.send("INCRBYFLOAT k 1.5"), [b"1.5"])
 

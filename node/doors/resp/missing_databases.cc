@@ -1,5 +1,6 @@
 #include "node/doors/resp/missing_databases.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 #include <variant>
@@ -9,7 +10,9 @@
 #include "base/ring/dropped_buckets.h"
 #include "base/text.h"
 #include "node/doors/resp/command_groups.h"
+#include "node/doors/resp/scripts/resp_programs.h"
 #include "node/slow/client_warnings.h"
+#include "storage/typed/apply_update.h"
 
 namespace ringkv {
 namespace {
@@ -52,8 +55,10 @@ bool MissingDatabases::holds_back(RespRequest& request) {
   const std::string* bucket = bucket_of_data_request(request.request);
   if (bucket == nullptr || request.has_awaited_bucket || !resp_may_create_database(session_, *bucket))
     return false;
-  if (!std::holds_alternative<ClientPut>(request.request.body)) {
-    empty_replies_.emplace(request.number, empty_reply_to(request.request));
+  const auto* put = std::get_if<ClientPut>(&request.request.body);
+  if (std::optional<ClientReply> empty =
+          put != nullptr ? reply_without_write(*put) : empty_reply_to(request.request)) {
+    empty_replies_.emplace(request.number, *std::move(empty));
     request.request.bucket_may_be_missing = true;
     return false;
   }
@@ -93,6 +98,24 @@ std::optional<ClientReply> MissingDatabases::replace(uint64_t request, const Cli
   auto empty = empty_replies_.extract(request);
   if (empty.empty() || reply.status.reason() != StatusReason::kNoSuchBucket) return std::nullopt;
   return std::move(empty.mapped());
+}
+
+// Only running a script shows whether it writes, or whether one of its commands is refused.
+std::optional<ClientReply> MissingDatabases::reply_without_write(const ClientPut& put) const {
+  const auto* encoded = std::get_if<EncodedUpdate>(&put.change);
+  if (encoded == nullptr) return std::nullopt;
+  const Result<Update> update = decode_update(encoded->bytes);
+  const auto is_program = [](const Operation& operation) { return operation.kind == kProgramOperation; };
+  if (!update.ok() || std::none_of(update->operations.begin(), update->operations.end(), is_program))
+    return std::nullopt;
+  const Result<AppliedUpdate> applied = apply_update(*update, {},
+                                                     {.dot = {Actor{NodeId{1}, Boot{1}}, 1},
+                                                      .time = 1,
+                                                      .now_ms = session_.port.node.clock.wall_now() / 1000,
+                                                      .programs = session_.port.settings.programs});
+  if (!applied.ok()) return ClientReply{.status = applied.status()};
+  if (applied->outcome.written) return std::nullopt;
+  return ClientReply{.body = PutReceipt(), .outcome = encode_outcome(applied->outcome)};
 }
 
 ClientReply MissingDatabases::empty_reply_to(const ClientRequest& request) const {

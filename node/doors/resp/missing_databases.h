@@ -37,6 +37,8 @@ class MissingDatabases {
   std::optional<ClientReply> replace(uint64_t request, const ClientReply& reply);
 
  private:
+  // Returns the reply to a script that writes nothing in an empty database, and nothing for any other put.
+  std::optional<ClientReply> reply_without_write(const ClientPut& put) const;
   ClientReply empty_reply_to(const ClientRequest& request) const;
 
   const RespSession& session_;
