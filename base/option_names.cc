@@ -63,9 +63,6 @@ constexpr std::array kPythonCalls = {
     PythonCall{"join-token create", "create_join_token"},
 };
 
-// This flag of kvnode turns the option require_tls off.
-constexpr std::string_view kInsecureFlag = "--insecure-network";
-
 template <class Names>
 const OptionName* option_by(const Names& names, std::string_view OptionName::*column, std::string_view word) {
   const auto found =
@@ -130,12 +127,9 @@ std::optional<std::string> python_name_of(std::string_view word) {
 std::string with_option_names(std::string_view message, OptionNames names) {
   if (names == OptionNames::kFlags) return std::string(message);
   return with_words_replaced(message, [names](std::string_view word) -> std::optional<std::string> {
-    const bool turns_off = word == kInsecureFlag;
-    const OptionName* option = option_by(kPeerOptions, &OptionName::flag, turns_off ? "--require-tls" : word);
+    const OptionName* option = option_by(kPeerOptions, &OptionName::flag, word);
     if (option == nullptr) return std::nullopt;
-    const std::string name =
-        names == OptionNames::kCpp ? cat("Options::", option->member) : cat(option->setter);
-    return turns_off ? name + " = false" : name;
+    return names == OptionNames::kCpp ? cat("Options::", option->member) : cat(option->setter);
   });
 }
 
@@ -151,11 +145,7 @@ std::string with_c_backup_options(std::string_view message) {
 }
 
 std::string with_python_names(std::string_view c_message) {
-  constexpr std::string_view kTurnedOff = "require_tls=True = false";
-  std::string text = with_words_replaced(c_message, &python_name_of);
-  for (size_t at = text.find(kTurnedOff); at != std::string::npos; at = text.find(kTurnedOff, at))
-    text.replace(at, kTurnedOff.size(), "require_tls=False");
-  return text;
+  return with_words_replaced(c_message, &python_name_of);
 }
 
 }  // namespace ringkv

@@ -39,6 +39,7 @@ enum class OptionSharing : uint8_t { kOwn, kSame, kSamePath };
   ROW(http_idle_timeout,         "http-idle-timeout",     set_http_idle_timeout,         uint64_t,    kOwn) \
   ROW(in_memory,                 "in-memory",             set_in_memory,                 int,         kOwn) \
   ROW(inline_writes,             "inline-writes",         set_inline_writes,             int,         kOwn) \
+  ROW(insecure_network,          "insecure-network",      set_insecure_network,          int,         kSame) \
   ROW(join,                      "join",                  add_join,                      const char*, kOwn) \
   ROW(join_timeout,              "join-timeout",          set_join_timeout,              uint64_t,    kOwn) \
   ROW(join_token,                "join-token-file",       set_join_token,                const char*, kOwn) \

@@ -25,7 +25,7 @@ set(RINGKV_LARGE_UNIT_cold
   "^node/(monitoring|security|sharing)/"
   "^node/c_api/(backup_calls|bucket_calls|group_calls|lock_calls|log|peer_options|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."
-  "^node/(closing_at_exit|db_options|ignored_options|security_options|site_health|store_recovery)\\."
+  "^node/(closing_at_exit|db_options|ignored_options|open_ports|security_options|site_health|store_recovery)\\."
   "^node/doors/http/(admin/|pages/|keys/group_sample_route\\.)"
   "^replication/topology/"
   "^wire/client/(admin_codec|plan_message|wire_codec_reports)\\."

@@ -118,7 +118,8 @@ Status check_in_memory_options(const Options& options) {
       return refuse(
           cat("can't join or be joined, because a member must not forget its votes: leave out ", flag));
   }
-  if (asks_for_tls(options) || options.require_tls || !options.audit_file.empty())
+  const bool needs_audit_file = !options.audit_file.empty() || (options.audit_data && !options.audit);
+  if (asks_for_tls(options) || options.require_tls || needs_audit_file)
     return refuse("has no TLS and no audit log, because they need files: use a data directory instead");
   return {};
 }

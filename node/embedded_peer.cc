@@ -28,6 +28,7 @@
 #include "node/ignored_options.h"
 #include "node/monitoring/recent_warnings.h"
 #include "node/node.h"
+#include "node/open_ports.h"
 #include "node/process_limits.h"
 #include "node/session.h"
 #include "node/sharing/socket_keeper.h"
@@ -512,7 +513,11 @@ Result<std::unique_ptr<Db>> try_to_open_peer(const Options& options) {
 
 }  // namespace
 
-Result<std::unique_ptr<Db>> open_peer(const Options& options) {
+Result<std::unique_ptr<Db>> open_peer(const Options& given) {
+  const Result<bool> requires_tls = must_require_tls(given);
+  if (!requires_tls.ok()) return requires_tls.status();
+  Options options = given;
+  options.require_tls = *requires_tls;
   if (Status status = check_may_use_rocksdb(); !status.ok()) return status;
   if (Status status = check_process_limits(options); !status.ok()) return status;
   const RocksdbUse opening;

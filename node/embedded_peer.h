@@ -9,6 +9,6 @@ namespace ringkv {
 
 // The options must have passed check_db_options() and with_implied_options(). With `shared`, the peer also
 // listens on its directory's socket, and the caller must close it at exit.
-Result<std::unique_ptr<Db>> open_peer(const Options& options);
+Result<std::unique_ptr<Db>> open_peer(const Options& given);
 
 }  // namespace ringkv

@@ -110,6 +110,7 @@ void HostSecurity::add_to(Node::Settings& settings, const Options& options) {
   settings.security.require_tls = options.require_tls;
   settings.security.audit = [this](std::string line) { audit_file_.append(std::move(line)); };
   settings.security.audit_data = options.audit_data;
+  settings.security.audit_without_tls = options.audit_data || !options.audit_file.empty() || options.audit;
   if (uses_own_pki(options))
     settings.http_hosts.push_back(certificate_host(cat(settings.identity.name, ".", options.tls_domain)));
   if (!settings.identity.cluster && !options.join_token.empty()) {

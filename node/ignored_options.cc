@@ -49,9 +49,14 @@ void warn_of_ignored_options(const Options& options, const RingDescription& ring
     if (!ring.other_sites.empty()) layout.site = member->site;
   }
   warn_of_ignored_layout(options, layout, log);
-  if (!asks_for_tls(options) || ring.security.mode == TlsMode::kRequired) return;
+  const bool requires_tls = ring.security.mode == TlsMode::kRequired;
+  if (options.insecure_network && requires_tls) {
+    log.warning(kOptionsModule,
+                "--insecure-network has no effect, because this cluster requires TLS and tokens; remove it");
+  }
+  if (!asks_for_tls(options) || requires_tls) return;
   log.warning(kOptionsModule,
-              cat("--tls has given this node a key, but the cluster still serves anybody without TLS. ",
+              cat("--tls has given this node a key, but the cluster doesn't require TLS yet. ",
                   "To change that, run ", ring.security.is_on() ? "" : "`kvctl tls enable` and ",
                   "`kvctl tls require`"));
 }

@@ -64,6 +64,9 @@ Status check_security_options(const Options& options) {
     return invalid_argument(
         cat("--tls-lifetime must be at least 1 minute and at most ", kTlsLifetimeMax.count(), " days"));
   }
+  if (options.require_tls && options.insecure_network)
+    return invalid_argument(
+        "--require-tls and --insecure-network contradict each other: give only one of them");
   if (Status status = check_tls_sans(options); !status.ok()) return status;
   if (!options.cluster_secret_file.empty() && (uses_own_pki(options) || !options.join_token.empty())) {
     return invalid_argument(cat("--cluster-secret-file replaces ",
@@ -94,7 +97,8 @@ Status check_security_of_first_start(const Options& options) {
   if (options.require_tls && !(options.bootstrap && asks_for_tls(options))) {
     return invalid_argument(
         "this node must use TLS: give it --cluster-secret-file, found a cluster with --tls and --bootstrap, "
-        "or join one with --join-token-file. On a trusted network, --insecure-network allows plain "
+        "or join one with a join token in --join-token-file. On a trusted network, --insecure-network allows "
+        "plain "
         "connections");
   }
   return {};

@@ -8,7 +8,6 @@
 #include <memory>
 #include <mutex>
 
-#include "ringkv/admin.h"
 #include "ringkv/db.h"
 #include "ringkv/log.h"
 #include "tools/common/environment.h"
@@ -101,13 +100,6 @@ class TlsReloader {
   Db* db_ = nullptr;
 };
 
-void warn_if_tls_is_required(Db& db, LogFile& log) {
-  const Result<CallerInfo> caller = Admin(db).whoami();
-  if (!caller.ok() || caller->mode != "required") return;
-  log.write(LogSeverity::kWarning, "kvnode",
-            "--insecure-network has no effect, because this cluster requires TLS and tokens; remove it");
-}
-
 int serve(Settings settings, const GivenJoinToken& join_token) {
   Result<std::unique_ptr<LogFile>> opened =
       LogFile::open({.file = settings.log_file, .node = name_in_log(settings.options)});
@@ -137,7 +129,6 @@ int serve(Settings settings, const GivenJoinToken& join_token) {
   }
   signals.serve();
   tls.set_node(db->get());
-  if (settings.insecure_network) warn_if_tls_is_required(**db, log);
   const std::string http = (*db)->http_address();
   const std::string resp = (*db)->resp_address();
   std::cout << "ready name=" << (*db)->name() << " peer=" << (*db)->peer_address()
@@ -173,9 +164,10 @@ int run(int argc, char** argv) {
   const Result<GivenJoinToken> join_token = read_join_token(*settings);
   if (!join_token.ok()) return fail(join_token.status());
   settings->options.join_token = join_token->text;
+  // A member doesn't read its join token again, but the token still says that the user expects TLS.
+  if (names_join_token(*settings)) settings->options.tls = true;
   const Status status = check_start(*settings);
   if (!status.ok()) return fail(status);
-  settings->options.require_tls = must_require_tls(*settings);
   return serve(*std::move(settings), *join_token);
 }
 

@@ -235,6 +235,7 @@ ringkv_code_t ringkv_options_set_tls_key(ringkv_options_t* options, const char* 
 ringkv_code_t ringkv_options_set_tls_ca(ringkv_options_t* options, const char* path);
 ringkv_code_t ringkv_options_set_tls_domain(ringkv_options_t* options, const char* domain);
 ringkv_code_t ringkv_options_set_require_tls(ringkv_options_t* options, int require);
+ringkv_code_t ringkv_options_set_insecure_network(ringkv_options_t* options, int insecure_network);
 ringkv_code_t ringkv_options_set_audit_file(ringkv_options_t* options, const char* path);
 ringkv_code_t ringkv_options_set_audit_data(ringkv_options_t* options, int audit_data);
 // The peer calls this function with each line of its audit log, on a thread of its own, until the store is

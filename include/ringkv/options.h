@@ -113,7 +113,8 @@ struct Options {
   // ---- Security (docs/security.md)
 
   // Gives the node a key. With `bootstrap`, the new cluster gets a CA and requires TLS and tokens on its
-  // ports. A join token and `tls_cert` imply it, and the data directory remembers it.
+  // ports. A join token and `tls_cert` imply it, and the data directory remembers it. If an existing cluster
+  // doesn't require TLS, Db::open fails unless the node has no port or `insecure_network` is set.
   bool tls = false;
   // Admits this node to a cluster that uses TLS. It is only read at the first start.
   std::string join_token = {};
@@ -130,11 +131,12 @@ struct Options {
   std::string tls_ca = {};
   std::string tls_domain = {};
 
-  // Db::open fails with INVALID_ARGUMENT unless the cluster requires TLS and tokens. kvnode sets this for an
-  // address that is not loopback, unless it has --insecure-network.
+  // Db::open fails with INVALID_ARGUMENT unless the cluster requires TLS and tokens, whatever ports the node
+  // has. It can't be combined with `insecure_network`.
   bool require_tls = false;
 
-  // The audit log is written unless the cluster's TLS mode is `off`. Empty: audit.log in the data directory.
+  // The audit log is written if the cluster uses TLS, or if one of these three options is set.
+  // Empty: audit.log in the data directory.
   std::string audit_file = {};
   bool audit_data = false;  // Reads and writes of keys are logged too.
   // Gets each line of the audit log, without its newline, on a thread of its own. If it is set, a file is
@@ -207,6 +209,11 @@ struct Options {
   bool shared = false;
 
   OptionNames option_names = OptionNames::kCpp;  // in the errors of Db::open, and in the log
+
+  // Lets the node open its ports although its cluster doesn't require TLS and tokens. Anyone who reaches a
+  // port can then read and change all data. Without this option, Db::open of such a node fails with
+  // INVALID_ARGUMENT if an address is not loopback, or if the node has a port and `tls` is set or implied.
+  bool insecure_network = false;
 };
 
 }  // namespace ringkv

@@ -44,6 +44,7 @@ bool asks_for(const ClientRequest& request, SecurityAction action) {
 AccessControl::AccessControl(const Clock& clock, Settings settings)
     : clock_(clock),
       audit_data_(settings.audit_data),
+      audit_without_tls_(settings.audit_without_tls),
       auditor_(clock, std::move(settings.node), std::move(settings.write_audit)),
       gatekeeper_({.wall_now = std::move(settings.cluster_time),
                    .has_keyring = settings.has_keyring,
@@ -76,8 +77,12 @@ Status AccessControl::check(const Caller& caller, const ClientRequest& request) 
   return check_permitted(caller.principal, request);
 }
 
+bool AccessControl::writes_audit_log() const {
+  return audit_without_tls_ || gatekeeper_.mode() != TlsMode::kOff;
+}
+
 bool AccessControl::is_audited(const ClientRequest& request) const {
-  if (gatekeeper_.mode() == TlsMode::kOff) return asks_for(request, SecurityAction::kEnableTls);
+  if (!writes_audit_log()) return asks_for(request, SecurityAction::kEnableTls);
   const RequestTraits traits = traits_of(request);
   return is_about_keys(traits) ? audit_data_ || begins_dump(request) : traits.effect != Effect::kRead;
 }
@@ -92,7 +97,7 @@ AccessControl::AuditOutcome AccessControl::begin_audit(const Caller& caller, con
                    .target = std::move(subject.target)};
   return
       [this, event = std::move(event), detail = std::move(subject.detail)](const ClientReply& reply) mutable {
-        if (gatekeeper_.mode() == TlsMode::kOff) return;
+        if (!writes_audit_log()) return;
         const Status& status = reply.status;
         event.outcome = status.ok() ? "ok" : status.to_string();
         if (!audit_data_) event.outcome = without_keys(std::move(event.outcome));
@@ -102,7 +107,7 @@ AccessControl::AuditOutcome AccessControl::begin_audit(const Caller& caller, con
 }
 
 void AccessControl::audit(AuditEvent event) {
-  if (gatekeeper_.mode() != TlsMode::kOff) auditor_.record(std::move(event));
+  if (writes_audit_log()) auditor_.record(std::move(event));
 }
 
 }  // namespace ringkv

@@ -29,6 +29,7 @@ class AccessControl {
     std::function<WallMicros()> cluster_time;
     Auditor::WriteLine write_audit = {};
     bool audit_data = false;
+    bool audit_without_tls = false;  // The log is also written while the TLS mode is `off`.
   };
   using AuditOutcome = std::function<void(const ClientReply&)>;
 
@@ -55,10 +56,12 @@ class AccessControl {
 
  private:
   Status check(const Caller& caller, const ClientRequest& request) const;
+  bool writes_audit_log() const;
   bool is_audited(const ClientRequest& request) const;
 
   const Clock& clock_;
   const bool audit_data_;
+  const bool audit_without_tls_;
   Auditor auditor_;
   Gatekeeper gatekeeper_;
   OpenUse open_use_;

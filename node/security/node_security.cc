@@ -14,7 +14,8 @@ NodeSecurity::NodeSecurity(Environment& environment, Settings settings, Sources 
                                   .is_serving = sources_.is_serving,
                                   .cluster_time = sources_.cluster_time,
                                   .write_audit = settings_.audit,
-                                  .audit_data = settings_.audit_data}),
+                                  .audit_data = settings_.audit_data,
+                                  .audit_without_tls = settings_.audit_without_tls}),
       guard_(PeerGuard::Settings{
           .ring = sources_.ring,
           .self = sources_.hello,

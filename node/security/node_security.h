@@ -29,6 +29,7 @@ class NodeSecurity {
     bool require_tls = false;                               // as in Options
     std::function<void(std::string json_line)> audit = {};  // called on the loop; it must not block
     bool audit_data = false;
+    bool audit_without_tls = false;  // as in AccessControl
   };
   struct Sources {
     const Identity& identity;                      // changes when the node joins

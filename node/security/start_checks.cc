@@ -90,9 +90,13 @@ Status check_keyring_fits(const RingDescription& ring, const Identity& self, con
 
 Status check_tls_is_required(const RingSecurity& security) {
   if (security.mode == TlsMode::kRequired) return {};
-  return invalid_argument(cat("the cluster's TLS mode is ", name_of(security.mode),
-                              ", so whoever reaches this node may read and change everything. Use "
-                              "--insecure-network until `kvctl tls require` has run"));
+  return invalid_argument(
+      cat("the cluster's TLS mode is ", name_of(security.mode),
+          ", so whoever reaches this node could read and change everything. No option changes the mode of an "
+          "existing cluster. To require TLS, start each node with ",
+          security.is_on() ? "--insecure-network, run "
+                           : "--tls and --insecure-network, run `kvctl tls enable` and ",
+          "`kvctl tls require`, and then remove --insecure-network (docs/security.md)"));
 }
 
 }  // namespace ringkv

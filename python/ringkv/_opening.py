@@ -78,6 +78,7 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
          tls_ca: Path | None = None,
          tls_domain: str | None = None,
          require_tls: bool = False,
+         insecure_network: bool = False,
          audit_file: Path | None = None,
          audit_data: bool = False,
          audit: Callable[[str], object] | None = None,
@@ -100,6 +101,9 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
     With `tls` and `bootstrap`, the new cluster requires TLS and tokens. Other peers then need a `join_token`. Or give
     all peers the same `cluster_secret_file`, which `kvctl secret create` writes. `audit` is called with each line of
     the audit log, on a thread of its own.
+
+    Unless the cluster requires TLS, an address other than loopback needs `insecure_network`. So does any port of a peer
+    with `tls`.
 
     The other options are the fields of the same names in ringkv/options.h, and None keeps their defaults.
     """

@@ -29,15 +29,10 @@ TEST(OptionSpelling, TakesNoApostropheForAQuote) {
   EXPECT_EQ(with_option_names("can't use --peer", OptionNames::kCpp), "can't use Options::peer_address");
 }
 
-TEST(OptionSpelling, TurnsAFlagIntoTheOptionThatItSwitchesOff) {
-  EXPECT_EQ(with_option_names("use --insecure-network", OptionNames::kCpp),
-            "use Options::require_tls = false");
-}
-
 TEST(OptionSpelling, NamesTheKeywordsAndCallsOfPython) {
   EXPECT_EQ(with_python_names("set ringkv_options_set_slow_after (ringkv_options_add_http_host), or "
-                              "ringkv_options_set_require_tls = false, or ringkv_backup_options_set_full"),
-            "set `slow_after` (`http_hosts`), or require_tls=False, or full=True");
+                              "ringkv_options_set_insecure_network, or ringkv_backup_options_set_full"),
+            "set `slow_after` (`http_hosts`), or insecure_network=True, or full=True");
   EXPECT_EQ(with_python_names("run `kvctl bucket set carts --max-size SIZE` or `kvctl plan show`"),
             R"(run `change_bucket("carts", max_bytes=SIZE)` or `kvctl plan show`)");
   const std::string users_text = "key 'a `kvctl put` ringkv_options_set_tls'";

@@ -76,13 +76,52 @@ TEST_F(DbWithSecurity, RequireTlsRefusesToFoundAPlainCluster) {
   EXPECT_FALSE(std::filesystem::exists(directory.path() / "IDENTITY"));
 }
 
-TEST_F(DbWithSecurity, OnlyAPlainPortBeyondLoopbackEarnsAWarning) {
+TEST_F(DbWithSecurity, TlsOnAnExistingStoreOpensNoPortUntilTheStoreRequiresIt) {
+  options.tls = false;
+  ASSERT_TRUE(Db::open(options).ok());
+  options.tls = true;
+  Options migrating = options;
+  migrating.insecure_network = true;
+
+  const Status while_off = Db::open(options).status();
+  EXPECT_EQ(while_off.code(), StatusCode::kInvalidArgument);
+  EXPECT_NE(while_off.message().find("Options::insecure_network"), std::string::npos) << while_off.message();
+
+  ASSERT_TRUE(Admin(**Db::open(migrating)).enable_tls().ok());
+  EXPECT_EQ(Db::open(options).status().code(), StatusCode::kInvalidArgument);
+
+  ASSERT_TRUE(Admin(**Db::open(migrating)).require_tls(true).ok());
+  EXPECT_TRUE(Db::open(options).ok());
+}
+
+TEST_F(DbWithSecurity, RequireTlsAndInsecureNetworkContradictEachOther) {
+  options.require_tls = true;
+  options.insecure_network = true;
+  EXPECT_EQ(Db::open(options).status().code(), StatusCode::kInvalidArgument);
+}
+
+TEST_F(DbWithSecurity, AnAuditLogThatWasAskedForIsWrittenWithoutTls) {
+  options.tls = false;
+  options.audit_data = true;
+  options.audit = [this](std::string_view line) { hear(line); };
+  const std::unique_ptr<Db> db = *Db::open(options);
+  ASSERT_TRUE(db->put("card", "4111").ok());
+
+  ASSERT_TRUE(db->close().ok());
+
+  EXPECT_TRUE(has_heard(R"("action":"put")"));
+}
+
+TEST_F(DbWithSecurity, APlainPortBeyondLoopbackNeedsConsentAndEarnsAWarning) {
   options.tls = false;
   ASSERT_TRUE(Db::open(options).ok());
   EXPECT_FALSE(has_heard("while TLS is off"));
 
   options.client_address = "0.0.0.0:0";
   options.advertised_client_address = "127.0.0.1:1";
+  EXPECT_EQ(Db::open(options).status().code(), StatusCode::kInvalidArgument);
+
+  options.insecure_network = true;
   const std::unique_ptr<Db> db = *Db::open(options);
   EXPECT_TRUE(has_heard("while TLS is off"));
   EXPECT_TRUE(Client::connect({.data_directory = options.data_directory}).ok());

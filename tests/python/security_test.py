@@ -8,6 +8,22 @@ from support import TestCase, free_ports, ringkv, wait_until
 from processes import DONE, kvctl
 
 
+class OpenPorts(TestCase):
+    def test_tls_on_an_existing_store_opens_no_plain_port(self):
+        self.open_peer().close()
+        for shared in (False, True):
+            with self.assert_fails(ringkv.Code.INVALID_ARGUMENT, "insecure_network=True"):
+                self.open_peer(shared=shared, tls=True, client_address="127.0.0.1:0")
+        with self.assertLogs("ringkv", logging.WARNING):
+            self.open_peer(tls=True, insecure_network=True, client_address="127.0.0.1:0").close()
+
+    def test_an_address_that_others_reach_is_refused_before_a_store_is_made(self):
+        for port in ("peer_address", "client_address", "http_address", "resp_address"):
+            with self.assert_fails(ringkv.Code.INVALID_ARGUMENT, f"`{port}` .*insecure_network=True"):
+                self.open_peer(**{port: "0.0.0.0:0"})
+            self.assertFalse((self.folder / "data").exists())
+
+
 class Secured(TestCase):
     def setUp(self):
         super().setUp()

@@ -200,7 +200,7 @@ class OptionalTokens(unittest.TestCase):
     def test_after_a_failed_auth_a_connection_does_not_act_on_the_default_bucket(self):
         node = self.enterContext(Node(resp=True))
         node.end()
-        node.start("--tls")
+        node.start("--tls", "--insecure-network")
         with Connection(node.resp_port) as connection:
             self.assertEqual(connection.pipeline([["AUTH", "unused"], ["SET", "k", "v"]])[1], "OK")
         answer = node.kvctl("tls", "enable")

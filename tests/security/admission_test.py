@@ -33,7 +33,8 @@ class Refusals(SecurityCase):
             foreign = succeed(local(other, "join-token", "create"))
 
         self.assert_start_refused(n2, "join token")
-        self.assert_start_refused(n2, "join token", "--tls")
+        self.assert_start_refused(n2, "join token", "--tls", code=WRONG_USE)
+        self.assert_start_refused(n2, "join token", "--tls", "--insecure-network")
         messages = set()
         time.sleep(max(0, expired_at - time.monotonic()))
         for token, pattern in ((foreign, "another cluster"), (with_other_part(good, 3), "wrong secret"),
@@ -79,7 +80,8 @@ class Admissions(SecurityCase):
         old = n3.directory / "old"
         shutil.move(n3.data, old)
         origin, n3.origin = n3.origin, ("--join", self.n1.peer_address)
-        self.assert_start_refused(n3, "join token", "--tls")
+        self.assert_start_refused(n3, "join token", "--tls", code=WRONG_USE)
+        self.assert_start_refused(n3, "join token", "--tls", "--insecure-network")
 
         n3.origin = origin
         n3.start()

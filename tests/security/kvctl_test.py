@@ -260,7 +260,7 @@ class Steps(KvctlCase):
             self.refused(node.kvctl("--ca", pki.root().file, "get", "k"), FORBIDDEN, "TLS")
         node.end()
         self.refused(kvctl(*local, "status"), FAILED, "is it running?")
-        node.start("--tls")
+        node.start("--tls", "--insecure-network")
 
         enabled = self.done(node.kvctl("tls", "enable"))
         self.assertIn("mode: optional", enabled)

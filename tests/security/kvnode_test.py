@@ -105,6 +105,24 @@ class ReachableAddress(unittest.TestCase):
         self.assertNotIn("has no effect", node.err())
 
 
+class ExistingCluster(unittest.TestCase):
+    def test_a_setting_that_asks_for_tls_opens_no_plain_port_on_loopback(self):
+        node = self.enterContext(Node())
+        self.assertEqual(node.end(), DONE)
+        for flags, token in ((("--tls",), ""), (("--join-token-file", "deleted.token"), ""), ((), MADE_UP_TOKEN)):
+            with self.subTest(flags=flags):
+                node.variables["RINGKV_JOIN_TOKEN"] = token
+                code, said = node.refused(*flags)
+                self.assertEqual(code, WRONG_USE)
+                self.assertRegex(said, "TLS mode is off.*--insecure-network.*`kvctl tls require`")
+
+    def test_an_audit_setting_needs_no_tls(self):
+        with Node("--audit-data") as node:
+            self.assertEqual(node.kvctl("put", "card", "4111").returncode, DONE)
+            self.assertEqual(node.end(), DONE)
+            self.assertRegex((node.data / "audit.log").read_text(), '"who":"anonymous".*"action":"put".*card')
+
+
 class HangUp(unittest.TestCase):
     def test_it_reopens_the_audit_log(self):
         with Node("--tls") as node:

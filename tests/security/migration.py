@@ -18,6 +18,7 @@ class MigrationCase(SecurityCase):
         stop(node)
         node.program = BIN / "kvnode"
         node.flags += flags
+        node.variables["RINGKV_INSECURE_NETWORK"] = "true"
         node.start()
         cluster.wait_all_up()
         wait_hints_drained(node)

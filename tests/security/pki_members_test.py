@@ -74,7 +74,7 @@ class Names(SecurityCase):
         n3 = self.cluster.add(3)
         self.addCleanup(self.cluster.forget, "n3")
         origin, n3.origin = n3.origin, ("--join", self.n1.peer_address)
-        self.assert_start_refused(n3, "join token")
+        self.assert_start_refused(n3, "join token", "--insecure-network")
         n3.origin = origin
         self.cluster.give(n3, self.cluster.issue("n4"))
         self.assert_start_refused(n3, f"n3.{DOMAIN}", code=WRONG_USE)

@@ -384,7 +384,7 @@ class AuditLog(unittest.TestCase):
     def test_it_begins_with_tls_enable(self):
         with Node() as node:
             node.end()
-            node.start("--tls")
+            node.start("--tls", "--insecure-network")
             for words in (("bucket", "create", "before"), ("tls", "enable"), ("bucket", "create", "after")):
                 self.assertEqual(node.kvctl(*words).returncode, DONE)
             node.end()

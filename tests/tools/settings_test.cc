@@ -319,89 +319,16 @@ class DoorSettingsTest : public SettingsTest {
   }
 };
 
-TEST_F(DoorSettingsTest, AnAddressThatOthersReachNeedsConsent) {
+TEST_F(DoorSettingsTest, OthersMustBeAbleToConnectToAnAdvertisedAddress) {
   for (const Door& door : kDoors) {
-    for (const char* address : {"0.0.0.0:7401", "[::]:7401", "10.0.0.1:7401", "[2001:db8::1]:1"}) {
-      Settings settings = bootstrapping();
-      settings.options.*door.address = address;
-      settings.options.*door.advertised = "h:1";
-      EXPECT_NE(check_start(settings).message().find("--insecure-network"), std::string::npos) << address;
-      settings.insecure_network = true;
-      EXPECT_TRUE(check_start(settings).ok()) << address;
-    }
-    for (const char* address :
-         {"127.0.0.1:7401", "127.1.2.3:0", "[::1]:7401", "[::ffff:127.0.0.1]:1", "localhost:7401"}) {
-      Settings settings = bootstrapping();
-      settings.options.*door.address = address;
-      EXPECT_TRUE(check_start(settings).ok()) << address << ": " << check_start(settings).message();
-    }
-  }
-}
-
-TEST_F(DoorSettingsTest, AnAddressThatOthersReachNeedsNoConsentWithTls) {
-  Settings plain = bootstrapping();
-  plain.options.client_address = "10.0.0.1:7401";
-  const std::string refusal = check_start(plain).message();
-  EXPECT_LT(refusal.find("--tls"), refusal.find("--insecure-network")) << refusal;
-
-  std::array<Settings, 3> with_tls = {plain, plain, plain};
-  with_tls[0].options.tls = true;
-  with_tls[1].options.join_token = "token";
-  with_tls[2].options.tls_cert = "node.crt";
-  for (const Settings& settings : with_tls) EXPECT_TRUE(check_start(settings).ok());
-
-  fs::create_directory(directory_ / "tls");
-  std::ofstream(directory_ / "tls/node.key") << "key";
-  EXPECT_TRUE(check_start(plain).ok());
-}
-
-TEST_F(DoorSettingsTest, TheClusterMustRequireTlsIfOthersReachAnyPortWithoutConsent) {
-  for (const auto address :
-       {&Options::peer_address, &Options::client_address, &Options::http_address, &Options::resp_address}) {
     Settings settings = bootstrapping();
-    settings.options.*address = "127.0.0.1:1";
-    EXPECT_FALSE(must_require_tls(settings));
-    settings.options.*address = "10.0.0.1:1";
-    EXPECT_TRUE(must_require_tls(settings));
-    settings.insecure_network = true;
-    EXPECT_FALSE(must_require_tls(settings));
-  }
-}
-
-TEST_F(DoorSettingsTest, AnHttpAddressThatOthersReachNeedsConsentButIsNotAdvertised) {
-  Settings settings = bootstrapping();
-  settings.options.http_address = "0.0.0.0:7403";
-  EXPECT_TRUE(check_start(settings).message().starts_with("--http 0.0.0.0:7403 can be reached"));
-  settings.insecure_network = true;
-  EXPECT_TRUE(check_start(settings).ok());
-}
-
-TEST_F(DoorSettingsTest, ARedisAddressThatOthersReachNeedsConsentOrTls) {
-  Settings settings = bootstrapping();
-  settings.options.resp_address = "0.0.0.0:7402";
-  EXPECT_TRUE(check_start(settings).message().starts_with("--resp 0.0.0.0:7402 can be reached"));
-  settings.insecure_network = true;
-  EXPECT_TRUE(check_start(settings).ok());
-  settings.insecure_network = false;
-  settings.options.tls = true;
-  EXPECT_TRUE(check_start(settings).ok());
-}
-
-TEST_F(DoorSettingsTest, ADoorOnEveryAddressSaysAtWhichOneItIsFound) {
-  for (const Door& door : kDoors) {
-    for (const char* address : {"0.0.0.0:7401", "[::]:0"}) {
-      Settings settings = bootstrapping();
-      settings.insecure_network = true;
-      settings.options.*door.address = address;
-      EXPECT_NE(check_start(settings).message().find(door.advertise_flag), std::string::npos)
-          << check_start(settings).message();
-      for (const char* nowhere : {"0.0.0.0:7401", "[::]:7401", "10.0.0.1:0", "10.0.0.1"}) {
-        settings.options.*door.advertised = nowhere;
-        EXPECT_NE(check_start(settings).message().find(door.advertise_flag), std::string::npos) << nowhere;
-      }
-      settings.options.*door.advertised = "n1.example.org:7401";
-      EXPECT_TRUE(check_start(settings).ok()) << check_start(settings).message();
+    settings.options.*door.address = "0.0.0.0:7401";
+    for (const char* nowhere : {"0.0.0.0:7401", "[::]:7401", "10.0.0.1:0", "10.0.0.1"}) {
+      settings.options.*door.advertised = nowhere;
+      EXPECT_NE(check_start(settings).message().find(door.advertise_flag), std::string::npos) << nowhere;
     }
+    settings.options.*door.advertised = "n1.example.org:7401";
+    EXPECT_TRUE(check_start(settings).ok()) << check_start(settings).message();
   }
 }
 

@@ -16,13 +16,20 @@ std::string without_white_space(const std::string& text) {
   return first == std::string::npos ? "" : text.substr(first, text.find_last_not_of(kWhiteSpace) + 1 - first);
 }
 
+std::string token_in_variable() {
+  const char* variable = std::getenv(kJoinTokenVariable);
+  return without_white_space(variable == nullptr ? "" : variable);
+}
+
 }  // namespace
+
+bool names_join_token(const Settings& settings) {
+  return !settings.join_token_file.empty() || !token_in_variable().empty();
+}
 
 Result<GivenJoinToken> read_join_token(const Settings& settings) {
   if (holds_store(settings.options.data_directory)) return GivenJoinToken();
-  const char* variable = std::getenv(kJoinTokenVariable);
-  const GivenJoinToken from_variable{without_white_space(variable == nullptr ? "" : variable),
-                                     kJoinTokenVariable};
+  const GivenJoinToken from_variable{token_in_variable(), kJoinTokenVariable};
   const std::string& file = settings.join_token_file;
   if (file.empty()) return from_variable;
   if (!from_variable.text.empty())

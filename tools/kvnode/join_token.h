@@ -21,6 +21,9 @@ struct GivenJoinToken {
 // neither. An empty variable counts as not set.
 Result<GivenJoinToken> read_join_token(const Settings& settings);
 
+// Whether the settings name a file with a join token, or the variable holds one.
+bool names_join_token(const Settings& settings);
+
 // Adds the token's place to an error of Db::open that is about the token.
 Status with_token_place(const Status& status, const GivenJoinToken& token);
 

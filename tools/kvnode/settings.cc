@@ -332,17 +332,19 @@ const std::vector<Setting>& all_settings() {
           "insecure-network",
           "Allow addresses other than loopback without TLS\n"
           "Anyone who can reach the ports can then read and change all data, so use this only on a trusted "
-          "network. It changes nothing in a cluster that requires TLS.",
-          [](Settings& settings) -> bool& { return settings.insecure_network; }),
-      switch_setting("tls",
-                     "Give this node a key; with --bootstrap, create a cluster with TLS\n"
-                     "The new cluster gets its own CA and requires TLS and tokens on all ports. The node "
-                     "writes a join token "
-                     "for the other nodes to join.token in its data directory. A join token and --tls-cert "
-                     "imply this setting, "
-                     "and the data directory remembers it. In a cluster without TLS, it prepares the node "
-                     "for `kvctl tls enable`.",
-                     [](Settings& settings) -> bool& { return settings.options.tls; }),
+          "network. A node with --tls needs it on loopback too, until its cluster requires TLS. It changes "
+          "nothing in a cluster that requires TLS.",
+          [](Settings& settings) -> bool& { return settings.options.insecure_network; }),
+      switch_setting(
+          "tls",
+          "Give this node a key; with --bootstrap, create a cluster with TLS\n"
+          "The new cluster gets its own CA and requires TLS and tokens on all ports. The node "
+          "writes a join token "
+          "for the other nodes to join.token in its data directory. A join token and --tls-cert "
+          "imply this setting, "
+          "and the data directory remembers it. In a cluster without TLS, it prepares the node "
+          "for `kvctl tls enable`, and needs --insecure-network until `kvctl tls require` has run.",
+          [](Settings& settings) -> bool& { return settings.options.tls; }),
       path_setting(
           {"cluster-secret-file", "FILE",
            "File cluster.secret that `kvctl secret create` writes\n"
@@ -383,11 +385,12 @@ const std::vector<Setting>& all_settings() {
                     "Domain of the members' certificates in your own PKI\n"
                     "The certificate of the member NAME must have the DNS name NAME.DOMAIN."},
                    &Options::tls_domain),
-      path_setting({"audit-file", "FILE",
-                    "File for the audit log (default: audit.log in --data)\n"
-                    "The log is written only in a cluster that uses TLS. It is rotated at 64 MiB, and SIGHUP "
-                    "reopens it."},
-                   &Options::audit_file),
+      path_setting(
+          {"audit-file", "FILE",
+           "File for the audit log (default: audit.log in --data)\n"
+           "In a cluster without TLS, the log is written only with this setting or --audit-data. It is "
+           "rotated at 64 MiB, and SIGHUP reopens it."},
+          &Options::audit_file),
       switch_setting("audit-data",
                      "Also write reads and writes of keys to the audit log\n"
                      "The log then has the keys. It never has values.",

@@ -18,7 +18,6 @@ namespace ringkv::tools {
 struct Settings {
   Options options;
   bool dev = false;
-  bool insecure_network = false;
   std::string log_file;  // empty: standard error
   int corruption_exit_code = 3;
   bool http_is_optional = false;  // Only --dev asked for the HTTP port, so the node may start without it.
@@ -68,12 +67,8 @@ Result<Settings> settings_of(const GivenSettings& given);
 // As a configuration file that says the same.
 std::string to_toml(const Settings& settings);
 
-// What stands against starting with these settings, naming what to do: neither data nor a way to get some, an
-// address that others could reach without TLS or consent, or one that others can't find.
+// Fails if the node has neither data nor a way to get some, or if it advertises an address to which nobody
+// can connect. The error says what to do. Db::open checks the rest.
 Status check_start(const Settings& settings);
-
-// Whether the node may serve only in a cluster that requires TLS: other machines can reach one of its ports,
-// and --insecure-network was not given.
-bool must_require_tls(const Settings& settings);
 
 }  // namespace ringkv::tools
