@@ -29,7 +29,7 @@ struct LogWriter::State {
   FileDescriptor open_file() const {
     for (size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1))
       ::mkdir(path.substr(0, end).c_str(), 0755);
-    return FileDescriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
+    return FileDescriptor::open(path, O_WRONLY | O_CREAT | O_APPEND);
   }
 
   std::string last_error() const {

@@ -102,6 +102,7 @@ class FromRedis(ImportCase):
         self.load(source.url, "--rejected", rejected, code=WRONG_USE,
                   says=["1 stored, 7 refused", *(f"key '{name}' was not imported" for name in names)])
         self.assertEqual(sorted(line.split("\t")[0] for line in rejected.read_text().splitlines()), names)
+        self.assertEqual(rejected.stat().st_mode & 0o777, 0o600)
         self.assertEqual(contents(self.target), {b"good": b"1"})
 
     def test_a_hash_that_is_far_too_large_is_never_fetched(self):

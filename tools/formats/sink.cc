@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
@@ -63,10 +64,11 @@ class FileSink final : public Sink {
   std::string buffer_;
 };
 
-mode_t mode_of_new_files() {
-  const mode_t mask = ::umask(0);
-  ::umask(mask);
-  return 0666 & ~mask;
+// The draft is private. It takes over the mode of the user's own file only together with that file's group,
+// because the mode would otherwise admit other users than before.
+void keep_access_of(const struct stat& replaced, int draft) {
+  if (replaced.st_uid != ::geteuid() || ::fchown(draft, replaced.st_uid, replaced.st_gid) != 0) return;
+  (void)::fchmod(draft, replaced.st_mode & 0777);
 }
 
 }  // namespace
@@ -86,7 +88,7 @@ Result<std::unique_ptr<Sink>> replacing_file(const std::string& path) {
   auto draft = std::make_unique<DraftFile>(target);
   if (const std::optional<FileError> failed = draft->create(".partial-XXXXXX"))
     return invalid_argument(write_failure(path, failed->number));
-  (void)::fchmod(draft->descriptor(), exists ? about.st_mode & 0777 : mode_of_new_files());
+  if (exists) keep_access_of(about, draft->descriptor());
   return std::unique_ptr<Sink>(std::make_unique<FileSink>(target, std::move(draft)));
 }
 

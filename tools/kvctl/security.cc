@@ -237,7 +237,7 @@ void add_tokens(CommandLine& line) {
       "The token is printed once, or written to a credentials file. The cluster keeps only its hash. To "
       "change a token, create another one and revoke the first.",
       "kvctl token create shop --role write:carts --role read:prices --out shop.json\n"
-      "kvctl token create prometheus --role monitor --ttl 365d > prometheus.token");
+      "(umask 077; kvctl token create prometheus --role monitor --ttl 365d > prometheus.token)");
   add_words(create, {{"NAME", "The token's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});
   auto& asked = line.keep<CreateTokenVerb>();
   create
@@ -288,7 +288,7 @@ void add_tokens(CommandLine& line) {
 
 void add_join_tokens(CommandLine& line) {
   CLI::App& token = line.verb("join-token", "Create, list and revoke the tokens that admit new nodes",
-                              "kvctl join-token create > join.token");
+                              "(umask 077; kvctl join-token create > join.token)");
   token.require_subcommand(0, 1);
 
   CLI::App& create =
@@ -296,7 +296,7 @@ void add_join_tokens(CommandLine& line) {
                 "Create a join token and print it\n"
                 "It admits any number of nodes until it expires. Give it to a new node with kvnode's "
                 "--join-token-file.",
-                "kvctl join-token create --ttl 10m > join.token");
+                "(umask 077; kvctl join-token create --ttl 10m > join.token)");
   auto& asked = line.keep<CreateJoinTokenVerb>();
   add_duration(create, "--ttl", asked.ttl, "Let the token expire after this time (default: 1h)");
   line.when_given(create, [&]() -> Verb {

@@ -400,7 +400,8 @@ const std::vector<Setting>& all_settings() {
       log_setting(),
       path_setting({"log-file", "FILE",
                     "File to write the log to (default: standard error)\n"
-                    "SIGHUP reopens the file, for log rotation."},
+                    "A new file gets mode 0600, because messages may name keys. SIGHUP reopens the file, for "
+                    "log rotation."},
                    &Settings::log_file),
   };
   return settings;

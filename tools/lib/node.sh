@@ -23,7 +23,7 @@ node_launch() {
   local folder=$1 pid fd
   shift
   mkdir -p "$folder"
-  : >"$folder/out"
+  (umask 077 && : >"$folder/out" && : >"$folder/err")  # A node's messages may name keys.
   (
     for fd in /proc/self/fd/*; do
       fd=${fd##*/}

@@ -191,7 +191,7 @@ void add_dump(CommandLine& line) {
                 "every key, with its siblings, type and expiry. "
                 "This is not a full backup: other buckets and bucket settings are not included, and "
                 "dump warns about what it leaves out.",
-                "kvctl --bucket carts dump > carts.jsonl\n"
+                "kvctl --bucket carts dump --out carts.jsonl\n"
                 "kvctl dump --prefix user: --out users.csv");
   add_file_text(dump, "--out", asked.out,
                 "Write to this file, which appears only when it is complete. A name that ends with .gz "

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ringkv/text.h"
+#include "tools/common/private_stream.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/session.h"
 
@@ -115,8 +116,8 @@ void LoadInput::apply_flags(FileRow& row) {
 
 Status LoadInput::open_rejected(bool append) {
   if (verb_.rejected.empty()) return {};
-  rejected_.open(verb_.rejected,
-                 std::ios::binary | (append ? std::ios::app | std::ios::ate : std::ios::trunc));
+  rejected_ = private_stream(verb_.rejected,
+                             std::ios::binary | (append ? std::ios::app | std::ios::ate : std::ios::trunc));
   if (!rejected_) return invalid_argument(verb_.rejected + ": can't be written: " + std::strerror(errno));
   rejected_needs_heading_ = rejected_.tellp() <= 0;
   return {};

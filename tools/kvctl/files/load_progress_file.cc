@@ -4,6 +4,8 @@
 #include <fstream>
 #include <iomanip>
 
+#include "tools/common/private_stream.h"
+
 namespace ringkv::tools {
 
 Result<LoadProgress> ProgressFile::read() const {
@@ -24,7 +26,7 @@ Result<LoadProgress> ProgressFile::read() const {
 bool ProgressFile::write(const LoadProgress& progress) {
   if (progress == written_) return true;
   const std::string draft = path_ + ".new";
-  std::ofstream out(draft, std::ios::trunc);
+  std::ofstream out = private_stream(draft);
   out << progress.line << ' ' << progress.checksum << ' ' << std::quoted(bucket_, '\'') << ' '
       << progress.refused;
   for (const uint64_t member : members_) out << ' ' << member;

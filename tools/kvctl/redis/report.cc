@@ -1,6 +1,7 @@
 #include "tools/kvctl/redis/report.h"
 
 #include "ringkv/text.h"
+#include "tools/common/private_stream.h"
 #include "tools/common/units.h"
 #include "tools/kvctl/session.h"
 #include "tools/kvctl/standard_output.h"
@@ -21,7 +22,7 @@ uint64_t entries_bytes(const LoadEntry& entry) {
 }  // namespace
 
 RedisReport::RedisReport(const LoadRedisVerb& verb) : verb_(verb) {
-  if (!verb.rejected.empty()) rejected_.open(verb.rejected);
+  if (!verb.rejected.empty()) rejected_ = private_stream(verb.rejected);
 }
 
 Status RedisReport::flush() {

@@ -15,6 +15,7 @@
 #include "ringkv/json.h"
 #include "ringkv/text.h"
 #include "ringkv/token.h"
+#include "tools/common/private_stream.h"
 #include "util/file_io.h"
 #include "util/local_path.h"
 
@@ -121,7 +122,7 @@ Status claim_for_download(const std::string& directory, const std::string& snaps
     return invalid_argument(directory + " holds other files than snapshot " + snapshot +
                             "; give a new or empty directory");
   (void)::chmod(directory.c_str(), 0700);
-  return std::ofstream(mark) ? Status() : invalid_argument("can't write into " + directory);
+  return private_stream(mark) ? Status() : invalid_argument("can't write into " + directory);
 }
 
 }  // namespace
@@ -230,8 +231,7 @@ Status Upload::check_repository() const {
                       .run({"check", "--no-lock",
                             "--read-data-subset=" + std::to_string(part) + '/' + std::to_string(kCheckParts)})
                       .status();
-  std::ofstream next(mark);
-  (void)::chmod(mark.c_str(), 0600);
+  std::ofstream next = private_stream(mark);
   next << (status.ok() ? part % kCheckParts + 1 : part) << '\n' << std::flush;
   if (status.ok() && !next) return unavailable("can't write " + mark);
   return status;
