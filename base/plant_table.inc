@@ -194,6 +194,8 @@ RINGKV_PLANT(kUseFeatureEarly, "use-feature-early", "a feature is recorded thoug
 // Founding
 RINGKV_PLANT(kFoundOverMember, "found-over-member", "a founder ignores members that dial its address",
              "simulation:Bootstrap.AWipedFounderStopsBeforeItServes")
+RINGKV_PLANT(kFounderServesAlone, "founder-serves-alone", "a new cluster serves keys before a majority joins",
+             "simulation:Bootstrap.AWipedFounderThatNobodyReachesServesNoKeys")
 RINGKV_PLANT(kFoundDespiteSilence, "found-despite-silence", "a silent address counts as empty",
              "simulation:BootstrapExpect.WipesAndPartitionsNeverMakeASecondCluster")
 RINGKV_PLANT(kForgetGreeting, "forget-greeting", "an empty node forgets that a member has greeted it",

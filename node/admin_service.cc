@@ -17,7 +17,7 @@
 namespace ringkv {
 
 AdminService::AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
-                           Parts parts, uint32_t members_expected)
+                           Parts parts, FirstMembers first_members)
     : environment_(environment),
       life_(life),
       member_(member),
@@ -25,7 +25,7 @@ AdminService::AdminService(Environment& environment, Life& life, ClusterMember& 
       parts_(std::move(parts)),
       compactions_(life, replies_, parts_.name),
       survey_(environment.clock, doors, life, member, parts_.keyring, parts_.fill_open_use),
-      health_check_(environment.clock, doors, life, member, survey_, members_expected) {}
+      health_check_(environment.clock, doors, life, member, survey_, first_members) {}
 
 void AdminService::on_tick(Time now) {
   compactions_.on_tick(now);

@@ -42,7 +42,7 @@ class AdminService {
   };
 
   AdminService(Environment& environment, Life& life, ClusterMember& member, Doors& doors, Parts parts,
-               uint32_t members_expected);
+               FirstMembers first_members);
 
   // Each overload answers its request once, by the deadline.
   void serve(const Requester& requester, const ClientStatus& request, Time deadline);

@@ -90,8 +90,10 @@ class HealthJudge {
     if (!outage.exists() && !own_site.ok())
       outage = {
           .buckets = " in local buckets", .unreadable = ring_.partitions(), .unwritable = ring_.partitions()};
-    const bool awaits_members = !ring_.description().open && conditions_.size() < settings_.members_expected;
-    if (awaits_members) outage.unwritable = ring_.partitions();
+    const bool lacks_majority = settings_.first_members.lacks_majority(ring_.description());
+    const bool awaits_members = settings_.first_members.lacks_expected(ring_.description());
+    if (lacks_majority) outage.unreadable = ring_.partitions();
+    if (lacks_majority || awaits_members) outage.unwritable = ring_.partitions();
     ClusterHealth health;
     const Positions stuck = members_where(
         [this](uint16_t one) { return answers(one) && conditions_[one].report->has_stuck_intents; });
@@ -113,8 +115,9 @@ class HealthJudge {
     const CutLinks links_at_fault = take_links_at_fault(outage, links);
     health.reasons = problems_of(outage, links_at_fault);
     if (!own_site.ok()) health.reasons.push_back(own_site.message());
+    if (lacks_majority) health.reasons.push_back(lack_of_majority_text(ring_.description()));
     if (awaits_members) {
-      health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.members_expected,
+      health.reasons.push_back(cat("only ", conditions_.size(), " of the ", settings_.first_members.expected,
                                    " nodes of --bootstrap-expect have joined; start the others"));
     }
     if (!stuck.empty() && !outage.exists()) {

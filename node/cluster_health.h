@@ -13,6 +13,7 @@
 
 #include "base/ids.h"
 #include "base/ring/peer_state.h"
+#include "node/membership/first_members.h"
 #include "replication/ring/ring.h"
 #include "ringkv/admin_reports.h"
 
@@ -32,7 +33,7 @@ struct MemberCondition {
 // These settings of the queried node decide whether it accepts a put.
 struct PutSettings {
   bool hints_enabled = true;
-  uint32_t members_expected = 0;  // the first put waits for this many members (--bootstrap-expect)
+  FirstMembers first_members = {};
 };
 
 // `conditions` has one entry for each member, in the ring's order. `self` is the node that clients would ask.

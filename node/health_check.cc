@@ -71,8 +71,7 @@ ClusterStatus HealthCheck::judge(const Reports& reports, const std::vector<std::
   }
   status.health = judge_health(
       life_.ring(), member_.self(), conditions,
-      {.hints_enabled = life_.coordinator().keeps_hints(), .members_expected = members_expected_},
-      tls_warnings);
+      {.hints_enabled = life_.coordinator().keeps_hints(), .first_members = first_members_}, tls_warnings);
   return status;
 }
 

@@ -19,6 +19,7 @@
 #include "node/data_plane/life.h"
 #include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
+#include "node/membership/first_members.h"
 #include "node/security/tls_survey.h"
 #include "ringkv/admin_reports.h"
 
@@ -30,22 +31,19 @@ class HealthCheck {
   static constexpr Duration kPatience = std::chrono::seconds(1);
 
   HealthCheck(const Clock& clock, Doors& doors, Life& life, const ClusterMember& member, TlsSurvey& survey,
-              uint32_t members_expected)
+              FirstMembers first_members)
       : clock_(clock),
         doors_(doors),
         life_(life),
         member_(member),
         survey_(survey),
-        members_expected_(members_expected) {}
+        first_members_(first_members) {}
 
   // Calls `done` once, before the deadline, with a status that includes the health.
   void run(Time deadline, std::function<void(ClusterStatus)> done);
 
   // True until the nodes of --bootstrap-expect have joined the new cluster.
-  bool is_forming() const {
-    const RingDescription& ring = life_.ring().description();
-    return !ring.open && ring.members.size() < members_expected_;
-  }
+  bool is_forming() const { return first_members_.lacks_expected(life_.ring().description()); }
 
  private:
   using Reports = std::map<NodeId, TransferReport>;
@@ -57,7 +55,7 @@ class HealthCheck {
   Life& life_;
   const ClusterMember& member_;
   TlsSurvey& survey_;
-  const uint32_t members_expected_;
+  const FirstMembers first_members_;
 };
 
 }  // namespace ringkv

@@ -267,7 +267,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
           .links = ports_.links(),
           .keyring = settings_.security.keyring,
           .fill_open_use = [this](MemberTls& report) { security_.access().fill_open_use(report); }},
-      settings_.founding_rules.nodes_expected);
+      settings_.first_members());
   request_counts_.by_bucket().set_buckets(ring()->buckets);
   disk_space_.on_opened(*life_, space, has_old_reserve);
   member_->start([this](Status greeted) { on_greeted(std::move(greeted)); });
@@ -594,7 +594,8 @@ Monitor::Sources Node::monitor_sources() {
                                  .life = life_.get(),
                                  .member = member_.get(),
                                  .why_not_ready = why_not_ready(),
-                                 .is_out_of_space = recovery_.is_out_of_space()};
+                                 .is_out_of_space = recovery_.is_out_of_space(),
+                                 .first_members = settings_.first_members()};
               },
           .why_not_caught_up = [this] { return life_->catch_up().ask(); },
           .lasting_statistics =

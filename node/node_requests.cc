@@ -20,6 +20,12 @@ constexpr Duration kOpenedWithin = std::chrono::seconds(5);
 template <class Request>
 constexpr bool kIsRead = std::is_same_v<Request, ClientGet> || std::is_same_v<Request, ClientScan>;
 
+// A wait is not among these, because its reads are routed as requests of their own.
+bool reads_or_writes_keys(const ClientRequest& request) {
+  return std::holds_alternative<ClientPut>(request.body) || std::holds_alternative<ClientGet>(request.body) ||
+         std::holds_alternative<ClientScan>(request.body) || holds_body<ClientCut>(request.body);
+}
+
 size_t bytes_of(const ClientGet& get) { return get.bucket.size() + get.key.size(); }
 
 std::string subject_of(const ClientGet& get) { return cat("key ", display_key(get.key)); }
@@ -98,15 +104,15 @@ Status check_unrecorded_feature(const ClientRequest& request, const RingDescript
 }  // namespace
 
 NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
-                           AdminService::Parts parts, uint32_t members_expected)
+                           AdminService::Parts parts, FirstMembers first_members)
     : environment_(environment),
       life_(life),
       member_(member),
       name_(parts.name),
       replies_(doors, life),
-      admin_(environment, life, member, doors, std::move(parts), members_expected),
+      admin_(environment, life, member, doors, std::move(parts), first_members),
       waits_(environment.clock, life, member, doors, std::bind_front(&NodeRequests::route, this)),
-      members_expected_(members_expected) {}
+      first_members_(first_members) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   bool has_waited = request.arrived_at.has_value();
@@ -121,6 +127,11 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   auto* get = std::get_if<ClientGet>(&request.body);
   if (get != nullptr && ring.open && ring.find_bucket(get->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*get));
+  if (first_members_.lacks_majority(ring) && reads_or_writes_keys(request)) {
+    Status why = unavailable(cat(name_, " serves no keys yet: ", lack_of_majority_text(ring)));
+    return put != nullptr ? replies_.refuse_put(requester, std::move(why))
+                          : replies_.answer(requester, std::move(why));
+  }
   // AdminService forwards a fault itself, after checking that this node takes faults at all. It never
   // forwards a client's request about security.
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
@@ -293,7 +304,7 @@ void NodeRequests::open_ring() {
 void NodeRequests::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason) {
   if (puts.empty()) return;
   const std::string need = lacks_members()
-                               ? cat("the cluster accepts its first put when ", members_expected_,
+                               ? cat("the cluster accepts its first put when ", first_members_.expected,
                                      " nodes have joined (--bootstrap-expect), and it has ",
                                      life_.ring().description().members.size())
                                : "the first put into a new cluster needs a majority of the voters";

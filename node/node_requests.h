@@ -1,7 +1,7 @@
 // Sends each request to the part of the node that serves it, or to the member that it names, as its row
-// (base/requests/request_traits.h) says. Puts and reads wait here until the ring is known to be open. A
-// request for an unknown bucket waits until no later ring can have that bucket. It lives as long as one
-// boot's data plane and membership.
+// (base/requests/request_traits.h) says. Puts and reads wait here until the ring is known to be open, and are
+// refused while a new cluster has too few members. A request for an unknown bucket waits until no later ring
+// can have that bucket. It lives as long as one boot's data plane and membership.
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -13,6 +13,7 @@
 #include "base/requests/client_message.h"
 #include "node/admin_service.h"
 #include "node/first_puts.h"
+#include "node/membership/first_members.h"
 #include "node/node_waits.h"
 #include "node/replies.h"
 
@@ -20,9 +21,8 @@ namespace ringkv {
 
 class NodeRequests {
  public:
-  // The first put opens the ring only when the ring has `members_expected` members.
   NodeRequests(Environment& environment, Life& life, ClusterMember& member, Doors& doors,
-               AdminService::Parts parts, uint32_t members_expected);
+               AdminService::Parts parts, FirstMembers first_members);
 
   // The caller has checked that the node serves and that the request is permitted.
   void route(const Requester& requester, ClientRequest&& request);
@@ -50,7 +50,7 @@ class NodeRequests {
   void take_first_update(const Requester& requester, ClientPut put, Time deadline);
   void refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why);
   std::deque<FirstPuts::Waiting> take_waiting_for(const Features& features);
-  bool lacks_members() const { return life_.ring().description().members.size() < members_expected_; }
+  bool lacks_members() const { return first_members_.lacks_expected(life_.ring().description()); }
   void open_ring();
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
   template <class Request>
@@ -63,7 +63,7 @@ class NodeRequests {
   const Replies replies_;
   AdminService admin_;
   NodeWaits waits_;
-  const uint32_t members_expected_;
+  const FirstMembers first_members_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;
   // These updates wait until the ring records that all members support the feature that they need.

@@ -11,6 +11,7 @@
 #include "base/statistics/process_usage.h"
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"
+#include "node/membership/first_members.h"
 #include "node/membership/founder.h"
 #include "node/monitoring/recent_warnings.h"
 #include "node/security/node_security.h"
@@ -49,6 +50,12 @@ struct NodeSettings {
   size_t admission_places_min = 64;                                  // Only the simulator changes it.
   Address resp_address = {};                                         // as advertised
   std::function<ProcessUsage()> process_usage = [] { return ProcessUsage(); };
+  bool may_serve_alone = false;  // Only the simulator sets it, to imitate an existing cluster of one node.
+
+  FirstMembers first_members() const {
+    return {.expected = founding_rules.nodes_expected,
+            .needs_majority = !peer_address.empty() && !may_serve_alone};
+  }
 };
 
 }  // namespace ringkv

@@ -39,7 +39,6 @@ int main(int argc, char** argv) {
 
   // Calls inside a peer's own process need no token.
   ringkv::Admin admin(*founder);
-  checked(founder->put("greeting", "hello"));
   const ringkv::NewToken reader = checked(admin.create_token("reader", {"read"}));
 
   // A join token is all that another peer needs.
@@ -47,6 +46,9 @@ int main(int argc, char** argv) {
   joining.join = {founder->peer_address()};
   joining.join_token = checked(admin.create_join_token()).token;
   const auto joiner = checked(ringkv::Db::open(joining));
+
+  // Two peers are a majority of the three copies, so the new cluster now serves keys.
+  checked(founder->put("greeting", "hello"));
 
   const auto client = checked(
       ringkv::Client::connect({.nodes = reader.nodes, .ca_pem = reader.ca_pem, .token = reader.token}));

@@ -25,6 +25,7 @@ struct Options {
 
   // First start only: found a cluster, or join one through any of its members (HOST:PORT of their peer
   // doors). A later start finds what it needs in its directory, and asks these as well.
+  // A new cluster with a `peer_address` serves no keys until a majority of `replicas` nodes has joined.
   bool bootstrap = false;
   std::vector<std::string> join = {};
   std::chrono::milliseconds join_timeout{30'000};

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "node/membership/first_members.h"
 #include "replication/topology/ring_keys.h"
 
 namespace ringkv {
@@ -13,6 +14,7 @@ Result<RingDescription> RingChanger::next_of(const Change& change, const Ring& r
   const RingDescription& present = ring.description();
   Result<RingDescription> next = change.edit(present);
   if (next.ok()) next = without_departed_keys(present, *std::move(next));
+  if (next.ok()) next = opened_if_shrunk(present, *std::move(next));
   if (!next.ok() || *next == present) return next;
   const Member* self = present.find_member(self_);
   if (self != nullptr && next->find_member(self_) == nullptr) {

@@ -10,6 +10,7 @@
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/membership/cluster_member.h"
+#include "node/membership/first_members.h"
 #include "node/monitoring/partition_census.h"
 #include "ringkv/admin_reports.h"
 #include "storage/engine/data_directory.h"
@@ -23,6 +24,7 @@ struct NodeSight {
   const ClusterMember* member = nullptr;  // nullptr while the store is closed, and after a failed start
   std::string why_not_ready;              // empty if it is ready
   bool is_out_of_space = false;           // its store is closed because the disk is full
+  FirstMembers first_members = {};
 };
 
 class MetricsPage {

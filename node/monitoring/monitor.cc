@@ -95,7 +95,10 @@ void Monitor::serve_readiness(const HttpCallPtr& call) {
   if (call->failed(call->parameters.status())) return;
   std::vector<std::string> reasons = why_not_ready(wants_caught_up);
   if (reasons.empty() && wants_serving) {
-    const RingView& view = sources_.node().life->ring_view();
+    const NodeSight node = sources_.node();
+    const RingView& view = node.life->ring_view();
+    const RingDescription& ring = view.ring().description();
+    if (node.first_members.lacks_majority(ring)) reasons.push_back(lack_of_majority_text(ring));
     if (const Status site = check_serves_local_buckets(view); !site.ok()) reasons.push_back(site.message());
     if (std::string why = why_cut_off(view); !why.empty()) reasons.push_back(std::move(why));
   }

@@ -12,7 +12,7 @@ class DeadJoiner(unittest.TestCase):
         load(n1, [(f"key{number}", "v" * 1000) for number in range(1000)])
         self.assertEqual(n1.kvctl("throttle", "1KiB").returncode, DONE)
         n2 = cluster.launch_waiting(2, site)
-        change(n1, "join n2")
+        change(n1, "join n2", *(() if site else ("replicas 2",)))
         n2.wait_ready().end(signal.SIGKILL)
         cluster.wait_for({"n1": "up", "n2": "down"})
 

@@ -139,7 +139,7 @@ class Fleet(unittest.TestCase):
 
 class Joiners(unittest.TestCase):
     def test_a_dozen_join_at_once_over_tls_beside_a_twin_and_one_without_a_token(self):
-        with Cluster(1, spare=14, tls=True) as cluster:
+        with Cluster(1, ("--replicas", "3"), spare=14, tls=True) as cluster:
             cluster.count = 2  # They ask n1 and n2.
             joiners = [cluster.add(number) for number in range(2, 13)]
             twin, stranger = cluster.add(13), cluster.add(14)

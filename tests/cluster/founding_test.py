@@ -1,11 +1,15 @@
 """A node with an empty directory never starts a second cluster, and a client never uses two."""
 import contextlib
+import json
 import shutil
 import signal
+import socket
 import unittest
+import urllib.error
+import urllib.request
 
-from processes import (DONE, FAILED, FORBIDDEN, LONG, WAIT_S, WRONG_USE, Cluster, Node, change, free_ports, kvctl,
-                       members, wait_converged, wait_joined, wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, WAIT_S, WRONG_USE, Cluster, ClusterTool, Node, change,
+                       free_ports, kvctl, members, wait_converged, wait_joined, wait_until)
 
 
 def wipe(node):
@@ -46,6 +50,101 @@ class Bootstrap(unittest.TestCase):
         self.assertIn("has founded a second cluster and stops serving", self.n1.err())
         code, said = self.n1.refused()
         self.assertEqual((code, self.n1.out()), (FORBIDDEN, b""), said)
+
+
+def http_answer(node, path, method="GET"):
+    request = urllib.request.Request(node.url + path, data=b"v" if method == "PUT" else None, method=method)
+    try:
+        with urllib.request.urlopen(request, timeout=WAIT_S) as response:
+            return response.status, response.read()
+    except urllib.error.HTTPError as error:
+        with error:
+            return error.code, error.read()
+
+
+def redis_answer(node, command):
+    with socket.create_connection(("127.0.0.1", node.resp_port), WAIT_S) as connection:
+        connection.sendall(command + b"\r\n")
+        with connection.makefile("rb") as replies:
+            return replies.readline()
+
+
+class FirstMajority(unittest.TestCase):
+    """A new cluster serves no keys until a majority of N has joined."""
+
+    def setUp(self):
+        flags = ("--replicas", "3", "--partitions", "16")
+        self.cluster = self.enterContext(Cluster(1, flags, http=True, resp=True))
+        self.n1 = self.cluster["n1"]
+
+    def assert_refuses(self, *words):
+        answer = self.n1.kvctl(*words)
+        self.assertEqual(answer.returncode, FAILED, words)
+        self.assertIn(b"--replicas 1", answer.stderr, words)
+
+    def assert_serves(self):
+        self.assertEqual(self.n1.kvctl("get", "k").returncode, NOT_FOUND)
+        self.assertEqual(self.n1.kvctl("put", "k", "v").returncode, DONE)
+        self.assertEqual(self.n1.kvctl("health").returncode, DONE)
+        self.assertEqual(http_answer(self.n1, "/readyz?serving=true")[0], 200)
+
+    def test_a_lone_founder_refuses_keys_on_every_port(self):
+        for words in (("put", "k", "v"), ("get", "k"), ("del", "k"), ("scan",), ("--bucket", "unknown", "get", "k"),
+                      ("backup", "create", self.n1.directory / "backups")):
+            self.assert_refuses("--timeout", "1s", *words)
+        for method in ("GET", "PUT"):
+            status, body = http_answer(self.n1, "/v1/kv/k", method)
+            self.assertEqual(status, 503)
+            self.assertIn(b"--replicas 1", body)
+        for command in (b"GET k", b"SET k v", b"INCR k", b"MGET a b", b"SCAN 0"):
+            self.assertRegex(redis_answer(self.n1, command), b"^-.*--replicas 1")
+
+    def test_a_lone_founder_is_ready_and_says_what_it_lacks(self):
+        wait_joined(self.n1)
+        self.assertEqual(redis_answer(self.n1, b"PING"), b"+PONG\r\n")
+        self.assertEqual(http_answer(self.n1, "/readyz?caught_up=true")[0], 200)
+        self.assertEqual(http_answer(self.n1, "/readyz?serving=true")[0], 503)
+        self.assertEqual(self.n1.kvctl("bucket", "create", "b").returncode, DONE)
+        for command, code in (("status", DONE), ("health", 1)):
+            answer = self.n1.kvctl(command)
+            self.assertEqual(answer.returncode, code)
+            self.assertIn(b"it needs 2 members to begin, and has 1", answer.stdout)
+
+    def test_it_refuses_after_a_restart_and_serves_once_a_second_node_has_joined(self):
+        self.n1.end()
+        self.n1.start()
+        self.assert_refuses("put", "k", "v")
+        self.cluster.add(2).start()
+        self.assert_serves()
+
+    def test_the_advice_for_a_single_node_works(self):
+        self.assertIn(b"`kvctl plan replicas 1` and `kvctl plan commit`", self.n1.kvctl("get", "k").stderr)
+        change(self.n1, "replicas 1")
+        self.assert_serves()
+
+    def test_a_cluster_that_shrinks_before_its_first_put_goes_on_serving(self):
+        n2 = self.cluster.add(2).start()
+        change(self.n1, "leave n2")
+        self.assertEqual(n2.process.wait(WAIT_S), DONE)
+        wait_until(lambda: set(members(self.n1)) == {"n1"}, "n2 to be removed")
+        self.n1.end(signal.SIGKILL)
+        self.n1.start()
+        self.assert_serves()
+
+
+class FewNodesOfTheClusterTool(ClusterTool):
+    def test_one_node_serves_at_once_and_grows_to_three_copies(self):
+        self.up("--nodes", "1", "--", "--partitions", "16")
+        self.assertEqual(self.ctl("scan"), b"")
+        self.ctl("put", "k", "v")
+        self.tool("add")
+        self.ctl("wait", "joined")
+        self.assertEqual(json.loads(self.ctl("--json", "ring"))["replicas"], 3)
+        self.assertEqual(self.ctl("get", "k", "--r", "2"), b"v")
+
+    def test_two_of_five_nodes_serve_with_tls(self):
+        self.up("--nodes", "2", "--replicas", "5", "--tls", "--", "--partitions", "16")
+        self.ctl("--credentials", self.directory / "tls/admin.json", "put", "k", "v", "--w", "2")
 
 
 class Explanations(unittest.TestCase):

@@ -61,7 +61,7 @@ class ReplicaWords(unittest.TestCase):
             self.assertEqual(n1.kvctl("get", "k", "--r", "quorum").stdout, b"v")
 
     def test_all_is_one_where_a_ring_of_three_copies_has_one_member(self):
-        with Node(origin=("--bootstrap",)) as node:
+        with Node("--peer", "", origin=("--bootstrap",)) as node:
             self.assertEqual(len(node.json("put", "k", "v", "--w", "all")["acks"]), 1)
 
 

@@ -201,6 +201,8 @@ class Node:
 class Cluster:
     """Nodes n1, n2, … of one ring, in racks a, b, c in turn, each with ports of its own that it keeps.
 
+    A cluster of one node keeps one copy unless `flags` has --replicas, because it would serve no keys otherwise.
+
     With `tls`, the cluster requires TLS and tokens. Once it has started, `credentials` is an admin's credentials file,
     `token` is that admin's token, `ca_file` holds the CA bundle, and `join_token_file` holds the founder's join token.
 
@@ -304,7 +306,10 @@ class Cluster:
     def __enter__(self):
         try:
             for number in range(1, self.count + 1):
-                node = self.add(number).start()
+                node = self.add(number)
+                if self.count == 1 and "--replicas" not in self.flags:
+                    node.origin += ("--replicas", "1")
+                node.start()
                 if self.secrets and number == 1:
                     self.collect_secrets(node)
             self.wait_all_up()

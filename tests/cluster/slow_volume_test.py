@@ -56,7 +56,7 @@ class Reads(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.node = Node(*FLAGS, origin=("--bootstrap",))
+        cls.node = Node(*FLAGS)
         cls.volume = on_volume(cls.node, cache_bytes=64 << 20)
         cls.enterClassContext(cls.node)
         cls.node.kvctl("bucket", "create", "small")

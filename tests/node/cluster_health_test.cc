@@ -225,11 +225,26 @@ TEST_F(JudgeHealth, AConsistentBucketCountsNeitherHintsNorIncompleteOwners) {
 
 TEST_F(JudgeHealth, TheFirstPutWaitsForTheExpectedMembers) {
   make_members(2);
-  EXPECT_TRUE(health({.members_expected = 3}).healthy);
+  EXPECT_TRUE(health({.first_members = {.expected = 3}}).healthy);
   ring_.open = false;
-  EXPECT_EQ(health({.members_expected = 3}).summary,
+  EXPECT_EQ(health({.first_members = {.expected = 3}}).summary,
             "The cluster cannot serve writes for any key because only 2 of the 3 nodes of --bootstrap-expect "
             "have joined; start the others.");
+}
+
+TEST_F(JudgeHealth, ANewClusterServesNothingUntilAMajorityOfNHasJoined) {
+  const PutSettings with_peer_port{.first_members = {.needs_majority = true}};
+  make_members(1);
+  EXPECT_TRUE(health(with_peer_port).healthy);
+  ring_.open = false;
+  EXPECT_TRUE(health().healthy);
+
+  const ClusterHealth alone = health(with_peer_port);
+
+  EXPECT_FALSE(alone.healthy);
+  EXPECT_EQ(alone.unreadable_partitions, alone.partitions);
+  EXPECT_EQ(alone.unwritable_partitions, alone.partitions);
+  EXPECT_NE(alone.summary.find("it needs 2 members to begin, and has 1"), std::string::npos) << alone.summary;
 }
 
 TEST_F(JudgeHealth, PartitionsThatAreBeingTakenOverCountOnlyAfterTheSwitch) {

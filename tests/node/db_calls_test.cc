@@ -243,17 +243,19 @@ TEST_F(RealPeers, AGetFromOneOwnerSeesTheUpdatesThatItsPeerHasForwarded) {
 }
 
 TEST_F(RealPeers, WaitsEndWhenTheLastPeerHasJoinedAndHasItsCopies) {
-  Db& first = add_peer(2);
+  Db& first = add_peer(3);
+  add_peer(3);
+  ASSERT_EQ(wait_until_converged(first, {.members = 2}), Status());
   ASSERT_TRUE(first.put("k", "v").ok());
-  EXPECT_EQ(wait_until_joined(first, {.timeout = {}, .members = 2}).code(), StatusCode::kUnavailable);
+  EXPECT_EQ(wait_until_joined(first, {.timeout = {}, .members = 3}).code(), StatusCode::kUnavailable);
 
-  auto joined = std::async(std::launch::async, [&] { return wait_until_joined(first, {.members = 2}); });
-  Db& second = add_peer(2);
+  auto joined = std::async(std::launch::async, [&] { return wait_until_joined(first, {.members = 3}); });
+  Db& third = add_peer(3);
 
   EXPECT_EQ(joined.get(), Status());
-  EXPECT_EQ(wait_until_converged(second), Status());
-  EXPECT_EQ(wait_until_hints_drained(second), Status());
-  EXPECT_TRUE(Admin(second).local_get("n2", "k")->found);
+  EXPECT_EQ(wait_until_converged(third), Status());
+  EXPECT_EQ(wait_until_hints_drained(third), Status());
+  EXPECT_TRUE(Admin(third).local_get("n3", "k")->found);
 }
 
 // n1 stores the write, but n2 is cut off between the read and the write.

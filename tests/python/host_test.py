@@ -104,6 +104,14 @@ class Growing(TestCase):
         answer = self.run_program(sys.executable, "-c", "import ringkv; ringkv.open('data', replicas=3)")
         self.assertRegex(answer.stderr, "^ringkv: data: `replicas` is 3.*\\n$")
 
+    def test_a_founder_with_a_peer_port_serves_keys_once_a_second_peer_has_joined(self):
+        founder = self.open_peer(replicas=None, peer_address="127.0.0.1:0")
+        for call in (lambda: founder.put("k", b"v"), lambda: founder.get("k"), lambda: founder.get("k", r=1)):
+            with self.assert_fails(ringkv.Code.UNAVAILABLE, "serves no keys yet.*replicas"):
+                call()
+        with ringkv.open(self.folder / "second", name="n2", peer_address="127.0.0.1:0", join=founder.peer_address):
+            founder.put("k", b"v")
+
     def test_errors_name_keywords(self):
         for options, words in (({}, "Use bootstrap=True to create a cluster, or `join` with"),
                                ({"join": "127.0.0.1:1"}, "set `peer_address`$"),

@@ -30,7 +30,7 @@ class Secured(TestCase):
         self.audit = []
         peer_port, client_port = free_ports(2)
         self.addresses = {"peer_address": f"127.0.0.1:{peer_port}", "client_address": f"127.0.0.1:{client_port}"}
-        self.peer = self.open_peer(tls=True, replicas=2, tls_san="db.example", require_tls=True, bootstrap_wait=0,
+        self.peer = self.open_peer(tls=True, tls_san="db.example", require_tls=True, bootstrap_wait=0,
                                    audit=lambda line: self.audit.append(json.loads(line)), **self.addresses)
 
     def connect(self, *nodes, **options):
@@ -88,7 +88,7 @@ class Secured(TestCase):
         self.assertEqual(kvctl("secret", "create", "--out", secret).returncode, DONE)
         shared = {"cluster_secret_file": secret / "cluster.secret", "peer_address": "127.0.0.1:0"}
         first = self.resources.enter_context(ringkv.open(
-            self.folder / "first", name="s1", bootstrap=True, bootstrap_wait=0, replicas=2, **shared))
+            self.folder / "first", name="s1", bootstrap=True, bootstrap_wait=0, replicas=1, **shared))
         first.put("k", b"v")
         second = self.resources.enter_context(ringkv.open(
             self.folder / "second", name="s2", join=first.peer_address, client_address="127.0.0.1:0", **shared))

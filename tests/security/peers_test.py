@@ -99,7 +99,7 @@ class Peers(SecurityCase):
 
 class Eavesdropper(SecurityCase):
     def test_a_relay_between_two_nodes_sees_no_key_value_or_secret(self):
-        with Cluster(1, tls=True) as cluster:
+        with Cluster(1, ("--replicas", "2"), tls=True) as cluster:
             n1, n2 = cluster["n1"], cluster.add(2)
             with Relay(n1.peer) as to_n1, Relay(n2.peer, free_ports(1)[0]) as to_n2:
                 n2.origin = ("--join", to_n1.address, "--join-token-file", cluster.join_token_file)

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <sstream>
 #include <string>
@@ -59,6 +60,12 @@ class FoundingRing : public SmallRing {
         ClientPut{.key = "k" + std::to_string(++puts_), .change = PutValue{"v"}, .operation = {1, puts_}},
         "puts", [acknowledged](const Status& status) { *acknowledged = status.ok(); });
     return pass_until([&] { return *acknowledged; }, std::chrono::seconds(1));
+  }
+  Status status_of(uint32_t number, const ClientRequest::Body& request) {
+    std::optional<Status> answer;
+    node(number).ask(request, "asks", [&answer](const Status& status) { answer = status; });
+    CHECK(pass_until([&] { return answer.has_value(); }));
+    return *answer;
   }
   std::set<ClusterId> clusters_served() {
     std::set<ClusterId> clusters;
@@ -137,6 +144,36 @@ TEST_F(Bootstrap, AFounderThatWasCutOffStopsWhenTheMembersReachItAndStaysStopped
   EXPECT_TRUE(ring_.pass_until([this] { return ring_.node(1).serving(); })) << "the old cluster is gone";
 }
 
+TEST_F(Bootstrap, AWipedFounderThatNobodyReachesServesNoKeys) {
+  ring_.split({1});
+  ring_.restart_empty(1);
+
+  for (int start = 0; start < 2; ++start) {
+    ASSERT_TRUE(ring_.pass_until([this] { return ring_.node(1).serving(); }));
+    EXPECT_EQ(ring_.status_of(1, ClientGet{.key = "k1"}).code(), StatusCode::kUnavailable);
+    EXPECT_EQ(ring_.status_of(1, ClientScan()).code(), StatusCode::kUnavailable);
+    EXPECT_FALSE(ring_.takes_put(1));
+    ring_.node(1).kill();
+    ring_.node(1).start();
+  }
+}
+
+TEST(NewCluster, ServesKeysOnceAMajorityOfNHasJoined) {
+  SmallRing ring(3, nullptr, [](SimulatedNode::Settings& settings) { settings.replicas = 5; });
+  SimulatedClient client(ring.world(), ring.network(),
+                         {.name = "c1", .nodes = ring.node(2).client_addresses(), .route = false});
+  const ClientPut put{.key = "k", .change = PutValue{"v"}, .operation = {1, 1}};
+  ring.node(1).start();
+  ring.node(2).start();
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(2, 2); }));
+  EXPECT_EQ(ring.ask(client, put).status.code(), StatusCode::kUnavailable);
+
+  ring.node(3).start();
+
+  ASSERT_TRUE(ring.pass_until([&] { return ring.knows(2, 3) && ring.knows(3, 3); }));
+  EXPECT_TRUE(ring.ask(client, put).status.ok());
+}
+
 TEST(BootstrapExpect, NobodyServesUntilAllHaveMet) {
   FoundingRing ring(3, 3);
   ring.node(1).start();
@@ -167,6 +204,7 @@ TEST(BootstrapExpect, TheFounderAloneAcknowledgesNothing) {
   };
 
   EXPECT_FALSE(ring.takes_put(founder));
+  EXPECT_TRUE(ring.status_of(founder, ClientGet{.key = "k1"}).ok());
   EXPECT_TRUE(is_changing()) << "`kvctl wait joined` must wait";
 
   ring.heal();

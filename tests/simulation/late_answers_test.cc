@@ -7,7 +7,7 @@ namespace ringkv::simulation {
 namespace {
 
 TEST(LateAnswers, DoNotReachLaterRequests) {
-  SmallRing ring(1);
+  SmallRing ring(1, nullptr, [](SimulatedNode::Settings& settings) { settings.replicas = 1; });
   ring.found();
   SimulatedClient client(ring.world(), ring.network(), {"client", ring.node(1).client_addresses(), false, 1});
   ASSERT_TRUE(ring.ask(client, ClientPut{.key = "present", .change = PutValue{"v"}}).status.ok());

@@ -221,9 +221,9 @@ const std::vector<Setting>& all_settings() {
       switch_setting(
           "bootstrap",
           "Create a new cluster with this node as its first member\n"
-          "It matters only while the data directory is empty. Remove it after the first start: a node "
-          "that restarts with --bootstrap after losing its disk can create a second cluster. "
-          "--bootstrap-expect avoids that risk.",
+          "It matters only while the data directory is empty. The cluster serves no keys until a majority "
+          "of --replicas nodes has joined, so a single node needs --replicas 1. A node that has lost its "
+          "disk needs --join instead; --bootstrap-expect works at every start.",
           [](Settings& settings) -> bool& { return settings.options.bootstrap; }),
       optional_count_setting(
           {"bootstrap-expect", "N",

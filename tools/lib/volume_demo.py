@@ -63,7 +63,8 @@ def written(ground: Ground, _: int) -> Iterator[Finding]:
 
 
 def walks(ground: Ground, _: int) -> Iterator[Finding]:
-    with VolumeCluster(ground, "--partitions", 16, "--durability", "buffered", cache_bytes=64 << 20) as cluster:
+    with VolumeCluster(ground, "--replicas", 1, "--partitions", 16, "--durability", "buffered",
+                       cache_bytes=64 << 20) as cluster:
         volume = cluster.add_node()
         cluster.fill(100_000, 1000)
         jobs: dict[str, Callable[[], object]] = {

@@ -21,6 +21,7 @@ LocalCluster::LocalCluster(uint32_t nodes, const std::vector<std::string>& flags
     words.insert(words.end(), flags.begin(), flags.end());
     if (number == 1) {
       words.insert(words.end(), {"--bootstrap", "--bootstrap-wait", "0s"});
+      if (nodes == 1) words.insert(words.end(), {"--replicas", "1"});
       founder = peer;
       client_address_ = client;
     } else {

@@ -250,6 +250,7 @@ void SimulatedRing::add_node(uint32_t number) {
   settings.bootstrap = number == 0 && !has_equal_founders();
   if (has_equal_founders())
     settings.founding_rules = {std::min(kReplicas, settings_.nodes), kBootstrapWait, kBootstrapTimeout};
+  settings.may_serve_alone = settings_.nodes == 1;
   settings.spare = number >= settings_.nodes;
   settings.cache_bytes = kCacheBytes[random_.below(std::size(kCacheBytes))];
   settings.seed = random_.next();

@@ -152,6 +152,7 @@ Node::Settings SimulatedNode::node_settings() {
       secret.ok() && !identity_.cluster)
     settings.security.join_secret = *secret;
   settings.peer_address = settings_.is_embedded ? Address() : peer_address();
+  settings.may_serve_alone = settings_.may_serve_alone;
   settings.client_address = client_address();
   settings.resp_address = resp_address();
   settings.keep_identity = [this](const Identity& identity) {

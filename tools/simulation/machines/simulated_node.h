@@ -79,7 +79,8 @@ class SimulatedNode {
     MapLimits map_limits = {};
     // If this is set, the bucket map is compared with the records after each commit and each build.
     std::function<void(const Violation&)> on_map_wrong = nullptr;
-    bool is_embedded = false;  // A lone store that processes share. It has no peer address.
+    bool is_embedded = false;      // A lone store that processes share. It has no peer address.
+    bool may_serve_alone = false;  // as in NodeSettings
   };
 
   SimulatedNode(World& world, SimulatedNetwork& network, Settings settings);
