@@ -113,7 +113,7 @@ class Files(ConsistentCase):
         self.fill(self.source, {"ada/put": ["a", "b", "c"], "ada/import": list(map(str, range(101))), "ada/0": "new"})
         self.ctl(self.source, "put", "ada/large", "-", "--ttl", "1d", stdin=large[0].encode())
         self.ctl(self.source, "put", "ada/large", "-", "--context=", stdin=large[1].encode())
-        self.names(self.source, "load", "-", stdin=self.ctl(self.source, "dump").stdout)
+        self.names(self.source, "load", "-", "--last-sibling", stdin=self.ctl(self.source, "dump").stdout)
         self.assertTrue(self.values(self.source, "names") ==
                         {**NAMES, "ada/put": "c", "ada/import": "100", "ada/0": "new", "ada/large": large[1]})
 

@@ -114,6 +114,24 @@ class Loading(FileCase):
                                    code=WRONG_USE), {"a": largest, "c": ""})
         self.assert_said("line 3: TOO_LARGE")
 
+    def test_a_bucket_without_siblings_drops_none_unless_it_is_told_to(self):
+        later_ms = int(time.time() * 1000) + 3_600_000
+        path = self.write("siblings.jsonl", json_lines(
+            {"key": "equal", "siblings_b64": [b64("a"), b64("a")]},
+            {"key": "expired", "siblings_b64": [b64("a"), b64("b")], "expires_at_ms": [0, 5]},
+            {"key": "put", "siblings_b64": [b64("a"), b64("b")]},
+            {"key": "import", "siblings_b64": [b64("a"), b64("b")], "expires_at_ms": [0, later_ms]}))
+        for conflict in ("lww", "consistent"):
+            with self.subTest(conflict):
+                self.new_bucket("--conflict", conflict)
+                for flags in (("--dry-run",), ()):
+                    self.kvctl("load", path, *flags, code=WRONG_USE)
+                    self.assert_said("line 3: ", "line 4: ", "--last-sibling", "2 refused")
+                self.assertEqual(self.stored(), {"equal": "a", "expired": "a"})
+                self.kvctl("load", path, "--last-sibling")
+                self.assertEqual(self.stored(), {"equal": "a", "expired": "a", "put": "b", "import": "b"})
+                self.assertIn({"key": "import", "value": "b", "expires_at_ms": later_ms}, self.dumped())
+
     def test_more_siblings_than_puts_allow_are_imported(self):
         line = {"key": "many", "siblings_b64": [b64(str(number)) for number in range(150)]}
         self.new_bucket()

@@ -103,7 +103,7 @@ Verb given_redis_load(CommandLine& line, const CLI::App& load, const LoadVerb& c
                       std::string password_file) {
   refuse_load_flags(load,
                     {"--format", "--encoding", "--key-field", "--value-field", "--whole-line", "--header",
-                     "--no-header", "--delimiter", "--ttl", "--resume", "--stop-on-error"},
+                     "--no-header", "--delimiter", "--ttl", "--last-sibling", "--resume", "--stop-on-error"},
                     "a file");
   RedisOptions& source = asked.source;
   source.url = valid_flag("URL", parse_redis_url(line.words(load)[0]));
@@ -147,6 +147,9 @@ void add_load(CommandLine& line) {
   add_file_text(load, "--key-prefix", asked.key_prefix, "Put this in front of every key")->type_name("P");
   add_duration(load, "--ttl", asked.ttl,
                "Expire values after this time, unless their row has an expiry of its own");
+  load.add_flag("--last-sibling", asked.last_sibling,
+                "Store only the last of a row's siblings. Without this flag, an lww or consistent bucket "
+                "refuses a row with siblings");
   CLI::Option* dry_run =
       load.add_flag("--dry-run", asked.dry_run,
                     "Check the whole file and print its first three entries, or check the keys and commands "

@@ -197,7 +197,7 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
 }
 
 std::string unchecked_note(const Status& why) {
-  return "note: the rows are not checked against the bucket's indexes: " + why.message();
+  return "note: the rows are not checked against the bucket's settings and indexes: " + why.message();
 }
 
 Status check_indexes(Session& session, LoadInput& input) {

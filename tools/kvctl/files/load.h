@@ -16,6 +16,7 @@ struct LoadVerb {
   ReadOptions read;
   std::string key_prefix;
   std::optional<std::chrono::milliseconds> ttl;
+  bool last_sibling = false;
   bool dry_run = false;
   std::string rejected;  // the file for bad rows, unless empty
   bool stop_on_error = false;

@@ -23,7 +23,7 @@ std::string input_name(const LoadVerb& verb) { return verb.file == "-" ? "standa
 // release 0.1.0, so its progress files stay valid.
 uint64_t checksum_of_flags(const LoadVerb& verb) {
   const ReadOptions& read = verb.read;
-  if (read == ReadOptions() && verb.key_prefix.empty() && !verb.ttl) return 0;
+  if (read == ReadOptions() && verb.key_prefix.empty() && !verb.ttl && !verb.last_sibling) return 0;
   const auto number = [](const auto& flag) { return flag ? std::to_string(static_cast<int>(*flag)) : ""; };
   std::string flags;
   for (const std::string& flag :
@@ -31,6 +31,7 @@ uint64_t checksum_of_flags(const LoadVerb& verb) {
         read.key_field, read.value_field, std::string(read.whole_line ? "whole" : ""), verb.key_prefix,
         verb.ttl ? duration_text(*verb.ttl) : ""})
     flags += flag + '\0';
+  if (verb.last_sibling) flags += "last-sibling";
   return std::hash<std::string>()(flags);
 }
 
@@ -47,6 +48,22 @@ void drop_expired_values(LoadEntry& entry, uint64_t now_ms) {
     entry.values.erase(entry.values.begin() + static_cast<std::ptrdiff_t>(i));
     entry.expires_at_ms.erase(entry.expires_at_ms.begin() + static_cast<std::ptrdiff_t>(i));
   }
+}
+
+void keep_last_value(LoadEntry& entry) {
+  if (entry.values.size() < 2) return;
+  entry.values.erase(entry.values.begin(), entry.values.end() - 1);
+  if (!entry.expires_at_ms.empty()) entry.expires_at_ms = {entry.expires_at_ms.back()};
+}
+
+Status check_siblings_fit(const LoadEntry& entry, const BucketInfo& bucket) {
+  const std::vector<std::string>& values = entry.values;
+  const bool values_differ =
+      std::adjacent_find(values.begin(), values.end(), std::not_equal_to()) != values.end();
+  if (!values_differ || bucket.conflict == "siblings") return {};
+  return invalid_argument(
+      "the row has siblings, but the bucket is " + bucket.conflict +
+      " and holds one value for a key; merge them, or give --last-sibling to store only the last");
 }
 
 }  // namespace
@@ -72,6 +89,7 @@ LoadInput::LoadInput(const LoadVerb& verb, FileSource& file, OpenedRows rows, co
       position_{.checksum = checksum_of_flags(verb)} {}
 
 void LoadInput::check_indexes_of(const BucketInfo& bucket) {
+  bucket_ = bucket;
   index_fit_.emplace(bucket, rows_.reader->description().starts_with("CSV with the delimiter ';'"));
 }
 
@@ -101,10 +119,12 @@ void LoadInput::apply_flags(FileRow& row) {
   row.fault = check_entry(entry);
   if (row.fault.ok() && rows_.reader->has_guessed_key() && repeated_keys_.contains(entry.key))
     row.fault = repeat_of_guessed_key(entry.key);
+  drop_expired_values(entry, clock_.now_ms());
+  if (verb_.last_sibling) keep_last_value(entry);
+  if (row.fault.ok()) row.fault = check_siblings_fit(entry, bucket_);
   if (!row.fault.ok()) return row.entry.reset();
   tell_waiting();
   has_good_row_ = true;
-  drop_expired_values(entry, clock_.now_ms());
   if (!entry.values.empty() && index_fit_) index_fit_->add(entry, row.lines);
   if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;

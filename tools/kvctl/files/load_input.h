@@ -29,7 +29,7 @@ class LoadInput {
 
   const SurveyedClock& clock() const { return clock_; }
 
-  // From now on, report() also warns of the rows that the bucket's indexes skip.
+  // From now on, the rows must fit the bucket's settings, and report() warns of those that its indexes skip.
   void check_indexes_of(const BucketInfo& bucket);
 
   // Returns nothing at the end. An entry is within all limits, and has no value that has expired. An entry
@@ -84,6 +84,7 @@ class LoadInput {
   Progress progress_;
   std::ofstream rejected_;
   bool rejected_needs_heading_ = false;
+  BucketInfo bucket_;  // A dry run without a cluster assumes the default settings.
 
   Position position_;
   bool has_good_row_ = false;
