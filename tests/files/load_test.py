@@ -88,6 +88,17 @@ class Loading(FileCase):
         self.assertAlmostEqual(times.pop("a"), later_ms, delta=60_000)
         self.assertEqual(times, {"b": later_ms, "c": None})
 
+    def test_an_expiry_time_in_seconds_is_refused_and_removes_nothing(self):
+        first = {"key": "k", "value": "old"}
+        for seconds in (1_000_000_000, 1_900_000_000, 253_402_300_799):
+            siblings = {"key": "k", "siblings_b64": [b64("a"), b64("b")], "expires_at_ms": [0, seconds]}
+            for name, content in (("a.jsonl", json_lines(first, {"key": "k", "value": "v", "expires_at_ms": seconds})),
+                                  ("b.jsonl", json_lines(first, siblings)),
+                                  ("a.csv", f"key,value,expires_at_ms\nk,old,\nk,v,{seconds}\n")):
+                with self.subTest(name=name, seconds=seconds):
+                    self.assertEqual(self.load(name, content, code=WRONG_USE), {"k": "old"})
+                    self.assert_said("multiply it by 1000", "1 stored, 1 refused")
+
     def test_a_stopped_load_is_resumed_at_the_bad_row_in_every_format(self):
         def table(rows):
             return ("key,value\n" + "".join(f'{row["key"]},"{row["value"]}"\n' for row in rows)).encode()

@@ -27,10 +27,16 @@ Result<std::chrono::milliseconds> parse_row_ttl(const std::string& text) {
 Result<uint64_t> parse_row_expiry_time(std::string_view text) {
   uint64_t time = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), time);
-  if (error == std::errc() && end == text.data() + text.size()) return std::min(time, kExpiryMsMax);
-  return invalid_argument(
-      "'expires_at_ms' isn't a whole number of milliseconds since 1970; correct it, or remove it to load the "
-      "row without it");
+  if (error != std::errc() || end != text.data() + text.size()) {
+    return invalid_argument(
+        "'expires_at_ms' isn't a whole number of milliseconds since 1970; correct it, or remove it to load "
+        "the row without it");
+  }
+  // These are the years 2001 to 9999 in seconds, and 1970 to 1978 in milliseconds.
+  const bool looks_like_seconds = time >= 1'000'000'000 && time <= kExpiryMsMax / 1000;
+  if (looks_like_seconds)
+    return invalid_argument("'expires_at_ms' seems to be in seconds, not milliseconds; multiply it by 1000");
+  return std::min(time, kExpiryMsMax);
 }
 
 Status check_entry(const LoadEntry& entry) {
