@@ -150,6 +150,54 @@ class Loading(FileCase):
         self.assertEqual(self.dumped(), [line])
 
 
+class BucketTtl(FileCase):
+    def hours_left(self):
+        """0 stands for a key that never expires."""
+        now_ms = time.time() * 1000
+        hours = {}
+        for line in self.dumped():
+            at = line.get("expires_at_ms", 0)
+            first = min(at) if isinstance(at, list) else at
+            hours[line["key"]] = round((first - now_ms) / 3_600_000) if first else 0
+        return hours
+
+    def test_it_applies_to_each_row_that_says_nothing_of_its_expiry(self):
+        path = self.write("ttl.jsonl", json_lines(
+            {"key": "string", "value": "v"}, {"key": "null", "value": "v", "expires_at_ms": None},
+            {"key": "hash", "type": "hash", "fields": {"f": "v"}}, {"key": "set", "type": "set", "members": ["m"]},
+            {"key": "many", "siblings_b64": [b64(str(number)) for number in range(101)]},
+            {"key": "own", "type": "set", "members": ["m"], "ttl": "2h", "expires_at_ms": 0},
+            {"key": "never", "value": "v", "expires_at_ms": 0},
+            {"key": "never-set", "type": "set", "members": ["m"], "expires_at_ms": 0}))
+        silent, never = ("string", "null", "hash", "set", "many"), ("never", "never-set")
+        self.new_bucket("--ttl", "1h")
+        self.kvctl("load", path)
+        self.assert_said("2 rows will never expire")
+        self.assertEqual(self.hours_left(), {**dict.fromkeys(silent, 1), **dict.fromkeys(never, 0), "own": 2})
+        self.kvctl("load", path, "--ttl", "3h")
+        self.assertEqual(self.hours_left(), {**dict.fromkeys(silent + never, 3), "own": 2})
+
+    def test_a_cell_with_0_means_never(self):
+        self.new_bucket("--ttl", "1h")
+        self.kvctl("load", self.write("ttl.csv", "key,value,expires_at_ms\nempty,v,\nnever,v,0\n"))
+        self.assertEqual(self.hours_left(), {"empty": 1, "never": 0})
+
+    def test_a_dump_keeps_the_keys_that_never_expire(self):
+        self.new_bucket()
+        self.kvctl("load", "-", stdin=json_lines(
+            {"key": "string", "value": "v"}, {"key": "siblings", "siblings_b64": [b64("a"), b64("b")]},
+            {"key": "hash", "type": "hash", "fields": {"f": "v"}}, {"key": "set", "type": "set", "members": ["m"]},
+            {"key": "own", "value": "v", "ttl": "2h"}).encode())
+        unmarked = self.kvctl("dump")
+        self.assertEqual(self.node.kvctl("bucket", "set", self.bucket, "--ttl", "1h").returncode, DONE)
+        marked = self.kvctl("dump")
+        for dump, hours_of_strings in ((marked, 0), (unmarked, 1)):
+            self.new_bucket("--ttl", "1h")
+            self.kvctl("load", "-", stdin=dump)
+            self.assertEqual(self.hours_left(),
+                             {"string": hours_of_strings, "siblings": hours_of_strings, "hash": 0, "set": 0, "own": 2})
+
+
 class MemberDown(unittest.TestCase):
     def test_expiry_times_are_loaded_although_the_first_import_must_wait(self):
         later_ms = int(time.time() * 1000) + 3_600_000
@@ -166,6 +214,14 @@ class MemberDown(unittest.TestCase):
             self.assertEqual(answer.returncode, DONE, answer.stderr)
             self.assertIn(b"puts with a ttl", answer.stderr)
             self.assertAlmostEqual(json.loads(node.kvctl("dump").stdout)["expires_at_ms"], later_ms, delta=60_000)
+
+            self.assertEqual(node.kvctl("bucket", "create", "short", "--ttl", "1h").returncode, DONE)
+            answer = node.kvctl("--bucket", "short", "load", "-",
+                                stdin=json_lines({"key": "never", "value": "v", "expires_at_ms": 0}).encode())
+            self.assertIn(b"puts with a ttl", answer.stderr)
+            ninety_years_ms = 90 * 365 * 86_400_000
+            self.assertGreater(json.loads(node.kvctl("--bucket", "short", "dump").stdout)["expires_at_ms"],
+                               later_ms + ninety_years_ms)
 
 
 class QuietPipe(unittest.TestCase):

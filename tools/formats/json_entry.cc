@@ -183,6 +183,8 @@ class EntryParser {
     if (name != "hash" && fields != nullptr) return invalid_argument("fields_b64 needs the type hash");
     if (name != "set" && members != nullptr) return invalid_argument("members_b64 needs the type set");
     entry_.values = {""};
+    // A dump has this form, and release 0.7.0 doesn't mark the hashes and sets that never expire.
+    entry_.skips_bucket_ttl = fields != nullptr || members != nullptr;
     if (name == "hash") return take_hash(fields != nullptr ? fields : object_.use({"fields"}));
     if (name == "set") return take_set(members != nullptr ? members : object_.use({"members"}));
     if (object_.find({"gone"}) != nullptr)
@@ -228,9 +230,10 @@ class EntryParser {
 
   Status take_expiry() {
     const JsonField* field = object_.use({"expires_at_ms"});
-    if (field == nullptr) return {};
+    if (field == nullptr || field->json == "null") return {};
     Result<std::vector<uint64_t>> times = expiry_times(field->json, entry_.values.size());
     if (!times.ok()) return times.status();
+    entry_.skips_bucket_ttl = std::count(times->begin(), times->end(), 0) > 0;
     if (std::any_of(times->begin(), times->end(), [](uint64_t time) { return time != 0; }))
       entry_.expires_at_ms = *std::move(times);
     return {};

@@ -1,5 +1,7 @@
 #include "tools/formats/key_writer.h"
 
+#include <algorithm>
+
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/formats/encoding.h"
@@ -12,6 +14,11 @@ namespace {
 
 bool holds_every_key(FileFormat format) {
   return format == FileFormat::kJsonLines || format == FileFormat::kJsonArray;
+}
+
+bool is_permanent_key(const WholeKey& whole) {
+  return std::all_of(whole.siblings.begin(), whole.siblings.end(),
+                     [](const Sibling& one) { return one.expires_at_ms == 0; });
 }
 
 bool fits_cell(const std::string& bytes) { return is_utf8(bytes) && bytes.find('\0') == std::string::npos; }
@@ -86,7 +93,12 @@ std::string KeyWriter::closing() const {
 }
 
 std::string KeyWriter::text_of(const WholeKey& whole) {
-  if (holds_every_key(options_.format)) return dump_line(whole, options_.plain);
+  if (holds_every_key(options_.format)) {
+    std::string line = dump_line(whole, options_.plain);
+    if (marks_permanent_keys_ && is_permanent_key(whole))
+      line.insert(line.rfind('}'), R"(,"expires_at_ms":0)");
+    return line;
+  }
   const std::string& value = whole.siblings.front().value;
   if (options_.format == FileFormat::kEtcd)
     return R"({"key":")" + base64(whole.key) + R"(","value":")" + base64(value) + "\"}";

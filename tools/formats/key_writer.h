@@ -17,6 +17,9 @@ class KeyWriter {
  public:
   KeyWriter(Sink& out, const WriteOptions& options) : out_(out), options_(options) {}
 
+  // From now on, JSON gives a key without an expiry the time 0, so that a load gives it no bucket's ttl.
+  void mark_permanent_keys() { marks_permanent_keys_ = true; }
+
   // INVALID_ARGUMENT if the format can't hold the key. Only JSON lines and JSON arrays hold every key.
   Status add(const WholeKey& whole);
 
@@ -39,6 +42,7 @@ class KeyWriter {
 
   Sink& out_;
   const WriteOptions options_;
+  bool marks_permanent_keys_ = false;
   uint64_t keys_ = 0;
   uint64_t bytes_ = 0;
   uint64_t guarded_cells_ = 0;

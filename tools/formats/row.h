@@ -21,9 +21,11 @@ struct LoadEntry {
   std::string key;
   std::vector<std::string> values;  // of a hash or set: one empty value; none: the key is to be removed
   ValueType type = ValueType::kString;
-  std::vector<ValueEntry> entries = {};               // of a hash or set: at least one, in order of name
-  std::vector<uint64_t> expires_at_ms = {};           // empty, or one for each value, where 0 means never
-  std::optional<std::chrono::milliseconds> ttl = {};  // only without expires_at_ms
+  std::vector<ValueEntry> entries = {};      // of a hash or set: at least one, in order of name
+  std::vector<uint64_t> expires_at_ms = {};  // empty, or one for each value, where 0 means never
+  // Beside expires_at_ms, only a put that replaces an import uses it, for a value that never expires.
+  std::optional<std::chrono::milliseconds> ttl = {};
+  bool skips_bucket_ttl = false;  // The row says that its key has no expiry.
 };
 
 // These two read the text of a field or cell. A ttl without a unit is in seconds. An expiry time after the

@@ -99,12 +99,13 @@ std::optional<size_t> TableColumns::other_column_named(const char* name) const {
   return std::nullopt;
 }
 
-// An empty cell means no expiry. As in JSON, an expiry time wins over a ttl.
+// An empty cell is like a missing field. As in JSON, an expiry time wins over a ttl.
 Status TableColumns::take_expiry(const std::vector<std::string>& cells, LoadEntry& entry) const {
   if (expires_at_ && !cells[*expires_at_].empty()) {
     const Result<uint64_t> time = parse_row_expiry_time(cells[*expires_at_]);
     if (!time.ok()) return time.status();
     if (*time != 0) entry.expires_at_ms = {*time};
+    entry.skips_bucket_ttl = *time == 0;
   }
   if (!ttl_ || cells[*ttl_].empty() || !entry.expires_at_ms.empty()) return {};
   const Result<std::chrono::milliseconds> ttl = parse_row_ttl(cells[*ttl_]);

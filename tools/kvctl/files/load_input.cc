@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <functional>
 #include <utility>
@@ -125,6 +126,7 @@ void LoadInput::apply_flags(FileRow& row) {
   if (!row.fault.ok()) return row.entry.reset();
   tell_waiting();
   has_good_row_ = true;
+  if (!entry.values.empty() && bucket_.ttl_ms != 0) apply_bucket_ttl(entry);
   if (!entry.values.empty() && index_fit_) index_fit_->add(entry, row.lines);
   if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;
@@ -132,6 +134,21 @@ void LoadInput::apply_flags(FileRow& row) {
   // The later row wins although it has expired, so the value of the earlier row must go.
   repeated_keys_.add(entry.key, row.lines);
   entry = LoadEntry{entry.key, {}};
+}
+
+// A node gives the bucket's ttl to every put without a ttl, and to no import.
+void LoadInput::apply_bucket_ttl(LoadEntry& entry) {
+  if (entry.ttl) return;
+  std::vector<uint64_t>& times = entry.expires_at_ms;
+  if (times.empty() && entry.skips_bucket_ttl) {
+    times.resize(entry.values.size());
+    ++permanent_;
+  }
+  if (std::count(times.begin(), times.end(), 0) > 0) {
+    entry.ttl = kLoadTtlMax;  // This is for the puts that may have to replace the import.
+  } else if (times.empty() && needs_import(entry)) {
+    entry.ttl = std::min(std::chrono::milliseconds(static_cast<int64_t>(bucket_.ttl_ms)), kLoadTtlMax);
+  }
 }
 
 Status LoadInput::open_rejected(bool append) {
@@ -211,6 +228,11 @@ Status LoadInput::report() {
   if (const std::string repeats = repeated_keys_.warning(); !repeats.empty()) say("warning: " + repeats);
   for (const std::string& warning : index_fit_ ? index_fit_->warnings() : std::vector<std::string>())
     say("warning: " + warning);
+  if (permanent_ > 0) {
+    say("warning: the bucket has a ttl, but " + counted(permanent_, "row") +
+        " will never expire, because of \"expires_at_ms\": 0 or as a dumped hash or set; --ttl gives such "
+        "rows an expiry");
+  }
   if (!has_good_row_ && refused_ == 0) say("warning: " + name_ + " has no keys");
   if (!rejected_.is_open() || rejected_.good()) return {};
   return unavailable(verb_.rejected + ": writing failed, so it lacks some of the bad rows");

@@ -72,6 +72,7 @@ class LoadInput {
   };
 
   void apply_flags(FileRow& row);
+  void apply_bucket_ttl(LoadEntry& entry);
   void tell(const Fault& fault);
   void tell_waiting();
   Amount amount() const;
@@ -91,6 +92,7 @@ class LoadInput {
   std::vector<Fault> waiting_;
   uint64_t refused_ = 0;
   uint64_t expired_ = 0;
+  uint64_t permanent_ = 0;  // rows that never expire although the bucket has a ttl
   RepeatedKeys repeated_keys_;
   std::optional<IndexFit> index_fit_;
 };

@@ -41,13 +41,6 @@ uint64_t bytes_of(const LoadEntry& entry) {
   return bytes;
 }
 
-bool needs_import(const LoadEntry& entry) {
-  constexpr size_t kPutSiblingsMax = 100;
-  constexpr uint64_t kPutSiblingsBytesMax = uint64_t{64} << 20;
-  return entry.type != ValueType::kString || !entry.expires_at_ms.empty() ||
-         entry.values.size() > kPutSiblingsMax || bytes_of(entry) > kPutSiblingsBytesMax;
-}
-
 std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t value, uint64_t now_ms) {
   if (entry.expires_at_ms.empty() || entry.expires_at_ms[value] == 0) return entry.ttl;
   const std::chrono::milliseconds left(static_cast<int64_t>(entry.expires_at_ms[value] - now_ms));
@@ -55,6 +48,13 @@ std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t v
 }
 
 }  // namespace
+
+bool needs_import(const LoadEntry& entry) {
+  constexpr size_t kPutSiblingsMax = 100;
+  constexpr uint64_t kPutSiblingsBytesMax = uint64_t{64} << 20;
+  return entry.type != ValueType::kString || !entry.expires_at_ms.empty() ||
+         entry.values.size() > kPutSiblingsMax || bytes_of(entry) > kPutSiblingsBytesMax;
+}
 
 LoaderLimits LoaderLimits::for_timeout(std::chrono::milliseconds timeout) {
   LoaderLimits limits{{.bytes_max = kLoadBytesHeldMax}, RetryRule::for_timeout(timeout)};

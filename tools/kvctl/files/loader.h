@@ -19,6 +19,9 @@
 
 namespace ringkv::tools {
 
+// Whether puts can't store the entry.
+bool needs_import(const LoadEntry& entry);
+
 struct LoaderLimits {
   BulkLimits window;
   RetryRule retries;
