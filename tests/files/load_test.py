@@ -150,6 +150,49 @@ class Loading(FileCase):
         self.assertEqual(self.dumped(), [line])
 
 
+def in_both_forms(*rows):
+    """Returns the name and content of a JSON file and of a table. All rows need the same fields."""
+    table = "".join(",".join(cells) + "\n" for cells in (rows[0].keys(), *(row.values() for row in rows)))
+    return ("a.jsonl", json_lines(*rows)), ("a.csv", table)
+
+
+class UnreadFields(FileCase):
+    def test_a_row_is_not_stored_without_an_expiry_that_load_does_not_read(self):
+        for field in ("expires_at", "expiry", "expiresAt", "Expiration Date", "ttl_seconds", "expires_in_ms"):
+            for name, content in in_both_forms({"key": "a", "value": "1", field: "2031-01-01", "ttl": "1h"},
+                                               {"key": "b", "value": "2", field: "2031-01-01", "ttl": "1h"}):
+                with self.subTest(field=field, name=name):
+                    self.assertEqual(self.load(name, content), {"a": "1", "b": "2"})
+                    self.assertEqual(self.load(name, content, "--ignore-field", "ttl", code=WRONG_USE), {})
+                    self.assert_said(f"--ignore-field '{field}'")
+                    self.load(name, content, "--ignore-field", "ttl", "--ignore-field", field)
+                    self.assertNotIn("warning", self.said)
+                    self.assertCountEqual(self.dumped(), [{"key": "a", "value": "1"}, {"key": "b", "value": "2"}])
+
+    def test_only_the_rows_that_have_such_an_expiry_are_refused(self):
+        rows = [{"key": f"k{expiry}", "value": "v", "expiry": expiry, "expired": "1", "experience": "7"}
+                for expiry in ("", "0", "never", "60")]
+        for name, content in in_both_forms(*rows):
+            for flags in ((), ("--value-field", "value")):
+                with self.subTest(name=name, flags=flags):
+                    self.assertEqual(set(self.load(name, content, *flags, code=WRONG_USE)), {"k", "k0", "knever"})
+        self.assert_unreadable("a.csv", "id,token,ttl\n7,t,1h\n", "--ignore-field 'ttl'", "--value-field", "token")
+
+    def test_an_ignored_field_is_not_stored_as_part_of_a_whole_row(self):
+        for name, content in in_both_forms({"id": "7", "name": "Ada", "password": "secret"}):
+            self.assert_unreadable(name, content, "can't take 'password'", "--key-field", "id",
+                                   "--ignore-field", "password")
+
+    def test_rows_of_different_buckets_do_not_replace_each_other(self):
+        rows = [{"bucket": bucket, "key": key, "value": value}
+                for bucket, key, value in ("ca1", "ca2", "tb3", "ta4")]
+        for name, content in in_both_forms(*rows):
+            with self.subTest(name):
+                self.assertEqual(self.load(name, content, code=WRONG_USE), {"a": "2", "b": "3"})
+                self.assert_said("different buckets", "has the key 'a'", "3 stored, 1 refused")
+                self.assertEqual(self.load(name, content, "--ignore-field", "bucket"), {"a": "4", "b": "3"})
+
+
 class BucketTtl(FileCase):
     def hours_left(self):
         """0 stands for a key that never expires."""

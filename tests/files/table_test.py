@@ -70,8 +70,9 @@ class Dialects(FileCase):
     def test_columns_are_chosen_by_name_or_number(self):
         content = "id,Name,ttl\n7,\"A \"\"B\"\"\",1h\n"
         self.assertEqual(json.loads(self.load("a.csv", content)["7"]), {"id": "7", "Name": 'A "B"', "ttl": "1h"})
-        self.assertEqual(self.load("a.csv", content, "--key-field", "name", "--value-field", "1"), {'A "B"': "7"})
-        self.assert_said("columns are ignored: 'ttl'")
+        self.assertEqual(self.load("a.csv", content.replace("ttl", "age"), "--key-field", "name", "--value-field", "1"),
+                         {'A "B"': "7"})
+        self.assert_said("columns are ignored: 'age'")
         self.assert_unreadable("a.csv", content, "its columns are 'id', 'Name', 'ttl'", "--key-field", "mail")
         self.assert_unreadable("a.csv", "id,x,x\n1,2,3\n", "two columns are named 'x'")
 

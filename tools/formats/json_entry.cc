@@ -8,6 +8,7 @@
 #include "ringkv/text.h"
 #include "ringkv/units.h"
 #include "tools/formats/json_object.h"
+#include "tools/formats/unread_fields.h"
 #include "util/base64.h"
 
 namespace ringkv::tools {
@@ -77,12 +78,13 @@ class EntryParser {
   Result<LoadEntry> parse() {
     const bool is_export = options_.format == FileFormat::kConsul || options_.format == FileFormat::kEtcd;
     Status status = take_key();
-    if (status.ok() && (options_.whole_line || (!is_export && is_record())))
-      return LoadEntry{std::move(entry_.key), {row_.text}};
+    if (status.ok() && (options_.whole_line || (!is_export && is_record()))) return whole_object();
     if (status.ok()) status = is_export ? take_exported_value() : take_values();
     if (status.ok()) status = take_expiry();
     if (status.ok()) status = take_ttl();
+    if (status.ok()) status = check_unused_fields();
     if (!status.ok()) return status;
+    take_bucket();
     if (has_null_) remark("a value that is null is stored as the text 'null'");
     remark_on_size();
     remark_on_unused_fields();
@@ -108,6 +110,13 @@ class EntryParser {
     const bool is_deletion = object_.find({"gone"}) != nullptr && object_.find({"key_b64"}) != nullptr;
     return !is_deletion &&
            object_.find({"value", "value_b64", "siblings_b64", "fields_b64", "members_b64"}) == nullptr;
+  }
+
+  Result<LoadEntry> whole_object() {
+    for (const JsonField& field : object_.fields()) {
+      if (Status status = check_field_of_whole_row(field.name, options_); !status.ok()) return status;
+    }
+    return LoadEntry{std::move(entry_.key), {row_.text}};
   }
 
   Status take_key() {
@@ -228,8 +237,12 @@ class EntryParser {
     return {};
   }
 
+  const JsonField* use_unless_ignored(std::string_view name) {
+    return is_ignored_field(name, options_) ? nullptr : object_.use({name});
+  }
+
   Status take_expiry() {
-    const JsonField* field = object_.use({"expires_at_ms"});
+    const JsonField* field = use_unless_ignored("expires_at_ms");
     if (field == nullptr || field->json == "null") return {};
     Result<std::vector<uint64_t>> times = expiry_times(field->json, entry_.values.size());
     if (!times.ok()) return times.status();
@@ -240,7 +253,7 @@ class EntryParser {
   }
 
   Status take_ttl() {
-    const JsonField* field = object_.use({"ttl"});
+    const JsonField* field = use_unless_ignored("ttl");
     if (field == nullptr || field->json == "null") return {};
     if (!entry_.expires_at_ms.empty()) {
       remark("the field 'ttl' is ignored beside expires_at_ms");
@@ -253,6 +266,23 @@ class EntryParser {
       remark("a 'ttl' without a unit is taken as seconds");
     entry_.ttl = *ttl;
     return {};
+  }
+
+  Status check_unused_fields() const {
+    if (entry_.ttl || !entry_.expires_at_ms.empty()) return {};
+    for (const JsonField& field : object_.fields()) {
+      if (field.used || !names_an_expiry(field.name) || is_ignored_field(field.name, options_)) continue;
+      if (Status status = check_unread_expiry(field.name, json_content(field.json)); !status.ok())
+        return status;
+    }
+    return {};
+  }
+
+  void take_bucket() {
+    const JsonField* field = object_.find({"bucket"});
+    if (field == nullptr || field->used || field->json == "null" || is_ignored_field(field->name, options_))
+      return;
+    entry_.bucket = json_content(field->json);
   }
 
   // An import may be larger than an update can make a key. Beyond the import's limits, the row is refused.
@@ -268,7 +298,7 @@ class EntryParser {
 
   void remark_on_unused_fields() {
     for (const JsonField& field : object_.fields()) {
-      if (field.used) continue;
+      if (field.used || is_ignored_field(field.name, options_)) continue;
       const std::string name = lower_case(field.name);
       // With --value-field, the user has chosen among the fields.
       if (!options_.value_field.empty() && name != "bucket") continue;

@@ -1,7 +1,5 @@
 // Makes an entry of one JSON object. docs/import-export.md lists the fields.
-//
-// A line with key_b64 and with value_b64 or siblings_b64 is never refused because of its other fields, since
-// release 0.1.0 ignored them all. A field that can't be honoured gets a remark.
+// Another field gets a remark, unless it holds the row's only expiry, which makes a bad row.
 #pragma once
 
 #include <optional>

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ringkv/status.h"
 
@@ -25,6 +26,7 @@ struct ReadOptions {
   bool whole_line = false;
   std::optional<bool> header = {};
   std::optional<char> delimiter = {};
+  std::vector<std::string> ignored_fields = {};
 
   friend bool operator==(const ReadOptions&, const ReadOptions&) = default;
 };

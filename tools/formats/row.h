@@ -26,6 +26,7 @@ struct LoadEntry {
   // Beside expires_at_ms, only a put that replaces an import uses it, for a value that never expires.
   std::optional<std::chrono::milliseconds> ttl = {};
   bool skips_bucket_ttl = false;  // The row says that its key has no expiry.
+  std::string bucket = {};        // The row names it, but the load doesn't go by it.
 };
 
 // These two read the text of a field or cell. A ttl without a unit is in seconds. An expiry time after the

@@ -9,6 +9,7 @@
 #include "ringkv/text.h"
 #include "tools/common/units.h"
 #include "tools/formats/json_object.h"
+#include "tools/formats/unread_fields.h"
 
 namespace ringkv::tools {
 namespace {
@@ -51,11 +52,13 @@ Result<TableColumns> TableColumns::choose(const TableStart& start, const ReadOpt
   columns.is_key_guessed_ = !key->has_value();
   columns.key_ = key->value_or(columns.value_ == first ? second : first);
   if (!columns.value_ && columns.used_.size() == 2) columns.value_ = columns.key_ == first ? second : first;
-  if (Status status = columns.value_ ? Status() : columns.check_names_differ(); !status.ok()) return status;
-  // With --value-field, the user has chosen among the columns.
-  if (columns.value_ && options.value_field.empty()) {
-    columns.ttl_ = columns.other_column_named("ttl");
-    columns.expires_at_ = columns.other_column_named("expires_at_ms");
+  if (columns.value_) {
+    columns.classify_other_columns(options);
+    return columns;
+  }
+  if (Status status = columns.check_names_differ(); !status.ok()) return status;
+  for (const std::string& name : columns.names_) {
+    if (Status status = check_field_of_whole_row(name, options); !status.ok()) return status;
   }
   return columns;
 }
@@ -91,12 +94,22 @@ Result<std::optional<size_t>> TableColumns::find(const std::string& field, const
   return invalid_argument("it has no column " + display_key(field) + "; its columns are " + labels(used_));
 }
 
-std::optional<size_t> TableColumns::other_column_named(const char* name) const {
+void TableColumns::classify_other_columns(const ReadOptions& options) {
+  // With --value-field, the table may be any table, whose column ttl means something else.
+  const bool reads_expiry = options.value_field.empty();
   for (const size_t column : used_) {
-    if (column != key_ && column != value_ && column_keyword(names_[column]) == column_keyword(name))
-      return column;
+    const std::string name = column_keyword(names_[column]);
+    if (column == key_ || column == value_ || is_ignored_field(name, options)) continue;
+    if (reads_expiry && name == "ttl" && !ttl_) {
+      ttl_ = column;
+    } else if (reads_expiry && name == "expires_at_ms" && !expires_at_) {
+      expires_at_ = column;
+    } else {
+      ignored_.push_back(column);
+      if (name == "bucket") bucket_ = column;
+      if (names_an_expiry(name)) unread_expiries_.push_back(column);
+    }
   }
-  return std::nullopt;
 }
 
 // An empty cell is like a missing field. As in JSON, an expiry time wins over a ttl.
@@ -111,6 +124,15 @@ Status TableColumns::take_expiry(const std::vector<std::string>& cells, LoadEntr
   const Result<std::chrono::milliseconds> ttl = parse_row_ttl(cells[*ttl_]);
   if (ttl.ok()) entry.ttl = *ttl;
   return ttl.status();
+}
+
+Status TableColumns::check_unread_expiries(const std::vector<std::string>& cells,
+                                           const LoadEntry& entry) const {
+  if (entry.ttl || !entry.expires_at_ms.empty()) return {};
+  for (const size_t column : unread_expiries_) {
+    if (Status status = check_unread_expiry(names_[column], cells[column]); !status.ok()) return status;
+  }
+  return {};
 }
 
 Status TableColumns::check_names_differ() const {
@@ -134,6 +156,8 @@ Result<LoadEntry> TableColumns::entry_of(std::vector<std::string> cells) const {
   }
   LoadEntry entry{cells[key_], {""}};
   if (Status status = take_expiry(cells, entry); !status.ok()) return status;
+  if (Status status = check_unread_expiries(cells, entry); !status.ok()) return status;
+  if (bucket_) entry.bucket = cells[*bucket_];
   std::string& value = entry.values.front();
   for (size_t column = 0; column < cells.size(); ++column) {
     const bool is_used = std::binary_search(used_.begin(), used_.end(), column);
@@ -166,13 +190,6 @@ std::string TableColumns::description() const {
          (value_ ? "column " + label(*value_) : "the whole row as a JSON object");
 }
 
-std::string TableColumns::ignored() const {
-  if (!value_) return "";
-  std::vector<size_t> columns = used_;
-  std::erase(columns, key_);
-  std::erase_if(
-      columns, [this](size_t column) { return column == value_ || column == ttl_ || column == expires_at_; });
-  return labels(columns);
-}
+std::string TableColumns::ignored() const { return labels(ignored_); }
 
 }  // namespace ringkv::tools

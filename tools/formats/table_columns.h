@@ -34,9 +34,10 @@ class TableColumns {
  private:
   void find_used(const TableStart& start);
   Result<std::optional<size_t>> find(const std::string& field, const char* usual_name) const;
-  std::optional<size_t> other_column_named(const char* name) const;
+  void classify_other_columns(const ReadOptions& options);
   Status check_names_differ() const;
   Status take_expiry(const std::vector<std::string>& cells, LoadEntry& entry) const;
+  Status check_unread_expiries(const std::vector<std::string>& cells, const LoadEntry& entry) const;
   std::string label(size_t column) const;
   std::string labels(const std::vector<size_t>& columns) const;
 
@@ -47,6 +48,9 @@ class TableColumns {
   std::optional<size_t> value_;  // Without it, the value is the whole row as a JSON object.
   std::optional<size_t> ttl_;
   std::optional<size_t> expires_at_;
+  std::optional<size_t> bucket_;
+  std::vector<size_t> unread_expiries_;
+  std::vector<size_t> ignored_;  // The columns of --ignore-field need no warning, and are not in this list.
 };
 
 }  // namespace ringkv::tools

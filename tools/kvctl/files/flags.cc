@@ -55,6 +55,9 @@ void add_read_flags(CLI::App& load, ReadOptions& read) {
           ->type_name("F");
   load.add_flag("--whole-line", read.whole_line, "Store each whole JSON object as the value")
       ->excludes(value);
+  add_repeated_flag(load, "--ignore-field",
+                    "Ignore this field or column, even if it holds an expiry or a bucket. It may be repeated")
+      ->type_name("NAME");
   CLI::Option* header = load.add_flag_callback(
       "--header", [&read] { read.header = true; },
       "The first row names the columns, even if it looks like data");
@@ -101,10 +104,11 @@ void refuse_load_flags(const CLI::App& load, std::initializer_list<const char*> 
 
 Verb given_redis_load(CommandLine& line, const CLI::App& load, const LoadVerb& common, LoadRedisVerb& asked,
                       std::string password_file) {
-  refuse_load_flags(load,
-                    {"--format", "--encoding", "--key-field", "--value-field", "--whole-line", "--header",
-                     "--no-header", "--delimiter", "--ttl", "--last-sibling", "--resume", "--stop-on-error"},
-                    "a file");
+  refuse_load_flags(
+      load,
+      {"--format", "--encoding", "--key-field", "--value-field", "--whole-line", "--ignore-field", "--header",
+       "--no-header", "--delimiter", "--ttl", "--last-sibling", "--resume", "--stop-on-error"},
+      "a file");
   RedisOptions& source = asked.source;
   source.url = valid_flag("URL", parse_redis_url(line.words(load)[0]));
   if (!source.url.tls) refuse_load_flags(load, {"--source-ca", "--source-cert"}, "rediss://");
@@ -171,6 +175,7 @@ void add_load(CommandLine& line) {
                       {"--mode", "--yes", "--rate", "--source-password-file", "--source-ca", "--source-cert"},
                       "Redis");
     asked.file = valid_flag("FILE", expand_home(line.words(load)[0]));
+    asked.read.ignored_fields = repeated_values(load, "--ignore-field");
     if (asked.resume && asked.file == "-")
       throw CLI::ValidationError("--resume", "standard input can't be resumed");
     if (asked.ttl && (asked.ttl->count() <= 0 || *asked.ttl > kLoadTtlMax))

@@ -32,6 +32,7 @@ uint64_t checksum_of_flags(const LoadVerb& verb) {
         read.key_field, read.value_field, std::string(read.whole_line ? "whole" : ""), verb.key_prefix,
         verb.ttl ? duration_text(*verb.ttl) : ""})
     flags += flag + '\0';
+  for (const std::string& name : read.ignored_fields) flags += name + '\0';
   if (verb.last_sibling) flags += "last-sibling";
   return std::hash<std::string>()(flags);
 }
@@ -120,6 +121,7 @@ void LoadInput::apply_flags(FileRow& row) {
   row.fault = check_entry(entry);
   if (row.fault.ok() && rows_.reader->has_guessed_key() && repeated_keys_.contains(entry.key))
     row.fault = repeat_of_guessed_key(entry.key);
+  if (row.fault.ok()) row.fault = check_named_bucket(entry);
   drop_expired_values(entry, clock_.now_ms());
   if (verb_.last_sibling) keep_last_value(entry);
   if (row.fault.ok()) row.fault = check_siblings_fit(entry, bucket_);
@@ -134,6 +136,18 @@ void LoadInput::apply_flags(FileRow& row) {
   // The later row wins although it has expired, so the value of the earlier row must go.
   repeated_keys_.add(entry.key, row.lines);
   entry = LoadEntry{entry.key, {}};
+}
+
+// All rows go into one bucket, where the keys of different buckets would replace each other.
+Status LoadInput::check_named_bucket(const LoadEntry& entry) {
+  if (!first_named_bucket_) first_named_bucket_ = entry.bucket;
+  if (entry.bucket != *first_named_bucket_) names_several_buckets_ = true;
+  if (!names_several_buckets_ || !repeated_keys_.may_contain(entry.key)) return {};
+  return invalid_argument("the rows name different buckets but all go into one, and an earlier row " +
+                          std::string(repeated_keys_.contains(entry.key) ? "has" : "may have") + " the key " +
+                          display_key(entry.key) +
+                          " too; split the file and load each part with its --bucket, or give --ignore-field "
+                          "bucket to let the last row of each key win");
 }
 
 // A node gives the bucket's ttl to every put without a ttl, and to no import.

@@ -72,6 +72,7 @@ class LoadInput {
   };
 
   void apply_flags(FileRow& row);
+  Status check_named_bucket(const LoadEntry& entry);
   void apply_bucket_ttl(LoadEntry& entry);
   void tell(const Fault& fault);
   void tell_waiting();
@@ -94,6 +95,8 @@ class LoadInput {
   uint64_t expired_ = 0;
   uint64_t permanent_ = 0;  // rows that never expire although the bucket has a ttl
   RepeatedKeys repeated_keys_;
+  std::optional<std::string> first_named_bucket_;
+  bool names_several_buckets_ = false;
   std::optional<IndexFit> index_fit_;
 };
 
