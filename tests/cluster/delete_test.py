@@ -68,9 +68,11 @@ class ManyKeys(WithNode):
         self.ctl("del", "--stdin", stdin=self.ctl("scan", "--prefix", "nul:"))
         self.assertEqual(self.scan("nul:"), [])
 
-    def test_del_warns_of_an_absent_key_that_looks_escaped(self):
+    def test_del_fails_for_a_key_as_scan_prints_it(self):
+        self.assertEqual(self.complaint("del", r"n\xc3\xa9", code=DONE), "")
         self.ctl("put", "né", "v")
-        self.assertIn(f"--key-b64 {b64('né'.encode())}", self.complaint("del", r"n\xc3\xa9", code=DONE))
+        self.assertIn(f"--key-b64 {b64('né'.encode())}", self.complaint("del", r"n\xc3\xa9", code=WRONG_USE))
+        self.ctl("del", "--key-b64", b64(rb"n\xc3\xa9"))
         self.ctl("exists", "né")
         self.ctl("put", r"n\xc3\xa9", "v")
         self.assertEqual(self.complaint("del", r"n\xc3\xa9", code=DONE), "")

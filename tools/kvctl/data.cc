@@ -55,16 +55,17 @@ int finish_write(const Session& session, const WriteFlags& flags, const Result<P
 }
 
 // scan prints keys escaped, but KEY is taken as it is typed.
-void warn_if_escaped(Session& session, const std::string& key) {
+Status check_key_is_not_escaped(Session& session, const std::string& key) {
   const std::string meant = unescaped(key);
-  if (meant == key) return;
-  const Result<bool> exists = session.store().exists(key, session.get_options());
-  if (!exists.ok() || *exists) return;
-  complain(
-      "warning: there is no such key, and it looks escaped, as scan prints keys. del takes \\xHH literally. "
-      "To delete " +
-      display_key(meant) + ", give --key-b64 " + base64(meant) +
-      ", or pipe the output of scan or scan -0 into kvctl del --stdin");
+  if (meant == key) return {};
+  const Result<bool> typed_exists = session.store().exists(key, session.get_options());
+  if (!typed_exists.ok() || *typed_exists) return typed_exists.status();
+  const Result<bool> meant_exists = session.store().exists(meant, session.get_options());
+  if (!meant_exists.ok() || !*meant_exists) return meant_exists.status();
+  return invalid_argument(
+      "nothing was deleted, because del takes \\xHH literally and there is no such key. To delete the key "
+      "that scan prints in this way, give --key-b64 " +
+      base64(meant) + ", or pipe the output of scan or scan -0 into kvctl del --stdin");
 }
 
 int run_put(Session& session, const PutVerb& verb) {
@@ -78,7 +79,10 @@ int run_put(Session& session, const PutVerb& verb) {
 int run_delete(Session& session, const DeleteVerb& verb) {
   const Result<PutOptions> options = session.write_options(verb.write);
   if (!options.ok()) return fail(options.status());
-  if (verb.write.operation_id.empty()) warn_if_escaped(session, verb.key);
+  // An earlier try of the operation may have deleted the key as it is typed.
+  if (!verb.is_key_base64 && verb.write.operation_id.empty()) {
+    if (const Status status = check_key_is_not_escaped(session, verb.key); !status.ok()) return fail(status);
+  }
   const Result<PutReceipt> receipt = session.store().remove(verb.key, *options);
   if (receipt.status().code() == StatusCode::kNotFound) return kDone;
   return finish_write(session, verb.write, receipt);
@@ -200,6 +204,7 @@ Verb given_delete(CommandLine& line, const CLI::App& del, DeleteFlags& flags) {
   if (!flags.from_input && del.count("--prefix") == 0) {
     if (typed.empty()) throw CLI::RequiredError("KEY");
     flags.one.key = typed[0];
+    flags.one.is_key_base64 = del.get_parent()->count("--key-b64") > 0;
     return {&run_delete, flags.one, {.works_on_keys = true, .operation_id = flags.one.write.operation_id}};
   }
   // -0 is not declared as a flag, because `kvctl del -0` deletes the key "-0".

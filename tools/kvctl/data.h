@@ -43,6 +43,7 @@ struct GetVerb {
 struct DeleteVerb {
   std::string key;
   WriteFlags write;
+  bool is_key_base64 = false;  // It came from --key-b64.
 };
 
 struct ExistsVerb {
