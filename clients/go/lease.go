@@ -108,6 +108,10 @@ func (l *lease) tryToTake(ctx context.Context, waitEnd time.Time) error {
 	state, err := l.read(ctx)
 	for watch := l.store.Watch(l.name, l.bucket); err == nil && state.Found() && !l.isMine(state); state = watch.entry {
 		l.mayOwnKey = false
+		if state.ExpiresAt.IsZero() {
+			return invalid("lock %q: its key never expires, so it is not a lock; "+
+				"delete the key, or give the lock another name or bucket", l.name)
+		}
 		left := time.Until(waitEnd)
 		if left <= 0 {
 			return l.notHeld("it is held by %.512q", state.Values[0])

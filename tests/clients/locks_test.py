@@ -58,6 +58,22 @@ class Locks(TestCase):
             holder.start("release", handle="l").exception(WAIT_S)
         self.assertRegex(db.values(b"frozen")[0], b" second$")
 
+    def test_nobody_waits_for_a_key_that_never_expires(self):
+        drivers, kvctl = self.drivers(), ("--bucket", CLIENTS[0])
+        done(self.nodes[0], *kvctl, "put", "ordinary", "v", "--ttl", "1h")
+        waiting = [db.start("lock", name="ordinary", **SHARED) for db in drivers]
+        wait_until(lambda: waits_at(self.nodes) >= len(drivers), "the waits")
+        done(self.nodes[0], *kvctl, "put", "ordinary", "permanent")
+        for db, call in zip(drivers, waiting):
+            with self.assert_error("INVALID_ARGUMENT", outcome="failed"):
+                call.result(WAIT_S)
+            with self.assert_error("INVALID_ARGUMENT", outcome="failed"):
+                db("lock", name="ordinary", **SHARED)
+        answer = self.nodes[0].kvctl(*kvctl, "lock", "ordinary", "--", "true")
+        self.assertEqual(answer.returncode, 2, answer.stderr)
+        self.assertIn(b"never expires", answer.stderr)
+        self.assertEqual(drivers[0].values(b"ordinary", bucket=CLIENTS[0]), [b"permanent"])
+
     def test_a_cancelled_wait_does_not_take_the_lock(self):
         drivers = self.drivers()
         drivers[0]("lock", name="cancelled", **SHARED)

@@ -116,7 +116,7 @@ class Client(Locks, TestCase):
     def test_closing_the_store_releases_its_locks_and_ends_their_waits(self):
         lock = self.lock()
         lock.acquire()
-        self.peer.put("busy", b"another", bucket="locks")
+        self.peer.put("busy", b"another", bucket="locks", ttl=3600)
         waiter = self.pool.submit(self.db.lock("busy", bucket="locks").acquire)
         self.wait_for_waits(1)
         self.db.close()

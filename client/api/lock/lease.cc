@@ -83,6 +83,11 @@ Result<GetResult> Lease::read_when_free(BootTime wait_end) {
   WatchOptions watch{.bucket = options_.bucket, .timeout = request_timeout()};
   while (state->found() && !is_mine(*state)) {
     may_own_key_ = false;
+    if (state->expires_at_ms == 0) {
+      return invalid_argument(lock_subject(name_) +
+                              "its key never expires, so it is not a lock; delete the key, or give the lock "
+                              "another name or bucket");
+    }
     const auto left = wait_end - key_.now();
     if (left.count() <= 0) {
       return condition_failed(cat(lock_subject(name_), "it is held by ",

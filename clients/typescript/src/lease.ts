@@ -126,6 +126,10 @@ export class Lease {
     let after: string | undefined;
     while (state.found && !this.#isMine(state)) {
       this.#mayOwnKey = false;
+      if (state.expiresAt === undefined) {
+        throw new FailedError("INVALID_ARGUMENT", `${this.subject}: its key never expires, so it is not a lock; ` +
+          "delete the key, or give the lock another name or bucket");
+      }
       const left = waitEnd - performance.now();
       if (left <= 0) {
         const holder = state.text?.slice(0, 2 * OWNER_BYTES_MAX);

@@ -53,6 +53,9 @@ class Lease:
             self._may_own_key = False
             if not state.revision:  # If the key is absent, the node refuses the write's condition instead.
                 raise invalid(f"{self.subject}: its bucket is not consistent, so it can't hold locks")
+            if state.expires_at is None:
+                raise invalid(f"{self.subject}: its key never expires, so it is not a lock; delete the key, or give "
+                              "the lock another name or bucket")
             if (left := end - now()) <= 0:
                 raise self._refusal(f"it is held by {text_of(state.values[0][:512])}", state.revision)
             async for found in self._store.watch(self._name, bucket=self._bucket, after=cursor,

@@ -30,6 +30,7 @@ class FakeLeaseKey final : public LeaseKey {
     GetResult state{.context = Context(is_consistent ? encode_revision_context(revision, {}) : ""),
                     .revision = revision};
     if (!value.empty()) state.values = {value};
+    if (!value.empty() && expires) state.expires_at_ms = 1;
     return state;
   }
 
@@ -62,6 +63,7 @@ class FakeLeaseKey final : public LeaseKey {
   std::string value;
   uint64_t revision = 0;
   uint64_t last_revision = 100;
+  bool expires = true;
   bool is_consistent = true;
   bool is_released = false;
   Status failure;
@@ -100,6 +102,15 @@ TEST_F(LeaseSteps, NamesTheHolderWhenTheWaitEnds) {
 
   EXPECT_EQ(status, condition_failed("lock 'job': it is held by OTHER bob", 0));
   EXPECT_EQ(key_.time, BootTime(45s));
+}
+
+TEST_F(LeaseSteps, StopsWaitingWhenTheKeyHasNoExpiry) {
+  key_.store("OTHER bob");
+  key_.during_watch = [this] { key_.expires = false; };
+
+  EXPECT_EQ(lease_.take(1h).code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(key_.time, BootTime(kWaitDefault));
+  EXPECT_EQ(key_.value, "OTHER bob");
 }
 
 TEST_F(LeaseSteps, TakesTheKeyWhenAWatchShowsItFree) {
