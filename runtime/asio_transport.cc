@@ -108,6 +108,9 @@ struct AsioTransport::Impl {
     bool paused = false;        // more than kUnsentBytesMax unsent, and not yet below half
     bool held = false;          // by pause_reading()
     bool keeps_output = false;  // by keep_output()
+    bool output_lost = false;   // a write has failed, and the rest of the input is still read
+    // Why the input has ended, if it was read ahead and the handler has yet to use the rest.
+    std::optional<Status> input_end;
     InputWaits waits;
     uint64_t rests_checked = 0;  // see check_rest()
     std::optional<Time> handshake_since;
@@ -452,6 +455,7 @@ struct AsioTransport::Impl {
 
   bool may_read(Connection& connection) {
     if (connection.state != State::kOpen) return connection.state != State::kHalfClosed;
+    if (connection.input_end) return false;
     if (connection.unsent() > kUnsentBytesMax) connection.paused = true;
     if ((connection.paused || connection.writing) && reads_ahead(connection)) return !connection.held;
     return !connection.paused && !connection.held && connection.input.size() < kInputBytesMax;
@@ -473,13 +477,23 @@ struct AsioTransport::Impl {
     if (!may_read(*connection)) return;
     check_rest(*connection);
     const Stream::Progress read = connection->stream->read(read_buffer);
-    if (!read.failure.ok()) return on_input_ended(*connection, read.failure);
+    if (!read.failure.ok()) return on_read_failed(*connection, read.failure);
     count_read(*connection, read.bytes);
     if (read.bytes > 0 && connection->state == State::kOpen) {
       take_in(*connection, std::string_view(read_buffer.data(), read.bytes));
       connection = find(id);
     }
     if (connection != nullptr) wait_readable(*connection, read.wait);
+  }
+
+  // The end of a connection must not overtake the input that was read ahead.
+  void on_read_failed(Connection& connection, const Status& why) {
+    const bool has_input_left =
+        connection.state == State::kOpen && reads_ahead(connection) && !connection.input.empty();
+    if (!has_input_left) return on_input_ended(connection, why);
+    connection.input_end = why;
+    handler->on_bytes(connection.id, {});
+    deliver_again(connection.id);
   }
 
   // A client that has closed only its side still reads its answers.
@@ -524,6 +538,8 @@ struct AsioTransport::Impl {
     Connection* connection = find(id);
     if (connection == nullptr || connection->state != State::kOpen) return;
     if (!connection->input.empty()) deliver_input(*connection);
+    if (connection->input_end && connection->input.empty() && connection->state == State::kOpen)
+      return on_input_ended(*connection, *connection->input_end);
     wait_readable(*connection);
   }
 
@@ -543,10 +559,21 @@ struct AsioTransport::Impl {
     schedule_costly_handshakes();
   }
 
+  // A client that has closed its connection answers the first output with a reset. If its port reads ahead,
+  // its input is still served, and the output is discarded.
+  static Stream::Progress write_unsent(Connection& connection) {
+    const bool may_discard = connection.state == State::kOpen && reads_ahead(connection);
+    if (may_discard && connection.output_lost) return {.bytes = connection.unsent()};
+    Stream::Progress written =
+        connection.stream->write(std::string_view(connection.output).substr(connection.sent));
+    if (written.failure.ok() || !may_discard || !is_hung_up(connection.socket->descriptor())) return written;
+    connection.output_lost = true;
+    return {.bytes = connection.unsent()};
+  }
+
   void write(Connection& connection) {
     Stream::Progress written;
-    if (connection.unsent() > 0)
-      written = connection.stream->write(std::string_view(connection.output).substr(connection.sent));
+    if (connection.unsent() > 0) written = write_unsent(connection);
     if (!written.failure.ok()) {
       // Handlers are called in a turn, and this may be its end.
       defer([this, id = connection.id, why = written.failure] { fail(id, why); });

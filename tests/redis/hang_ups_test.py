@@ -13,6 +13,8 @@ from processes import DONE, Cluster, statistic, wait_until
 
 LONG_STALL_S = 0.5  # A stall may last longer, but never less than HangUpWatch::kPatience.
 DROPPED = b"the client closed its connection while this write waited; nothing was written"
+REST_DROPPED = b"the client closed its connection while its commands waited"
+LONG_PIPELINE = 500  # The node runs 128 commands of a connection at once, and the others wait unparsed.
 CONSISTENT = "db1"
 
 
@@ -153,6 +155,45 @@ class AllPorts:
         self.assertEqual(len(replies), 20)
         applied = [plain(reply) for reply in replies if reply.kind == ":"]
         self.assertEqual(applied, list(range(1, int(self.redis().call("GET", "j") or 0) + 1)))
+
+    def count(self, key):
+        return int(self.redis().call("GET", key) or 0)
+
+    def test_a_long_pipeline_is_served_and_answered_after_a_half_close(self):
+        connection = self.redis()
+        connection.send(encode("INCR", "l") + encode("GET", "l") * LONG_PIPELINE + encode("INCR", "l"))
+        half_close(connection)
+
+        # A busy machine can stall the node, which must then say that it has dropped the rest.
+        replies = connection.read_until_closed()
+        if replies[-1].kind == "-" and REST_DROPPED in replies[-1].value:
+            self.assertLess(self.count("l"), 2)
+        else:
+            self.assertEqual(len(replies), LONG_PIPELINE + 2)
+            self.assertEqual(self.count("l"), sum(reply.kind == ":" for reply in replies))
+
+    def test_a_long_pipeline_is_served_after_a_close(self):
+        for hang_up in (close, reset):
+            with self.subTest(hang_up.__name__):
+                keys = [f"{hang_up.__name__}{number}" for number in range(LONG_PIPELINE)]
+                observer, connection = self.redis(), self.redis()
+                dropped = self.dropped()
+                connection.send(b"".join(encode("INCR", key) for key in keys))
+                hang_up(connection)
+
+                # A busy machine can stall the node, which then counts the writes that it drops.
+                wait_until(lambda: observer.call("EXISTS", *keys) == len(keys) or self.dropped() > dropped,
+                           "all writes to be applied")
+
+    def test_a_write_that_waits_unparsed_behind_a_read_is_dropped(self):
+        connection = self.redis()
+        with paused(self.node):
+            connection.send(encode("DBSIZE") + encode("SET", "m", "late"))
+            half_close(connection)
+            time.sleep(LONG_STALL_S)
+
+        self.assertIn(REST_DROPPED, connection.read_until_closed()[-1].value)
+        self.assertIsNone(self.redis().call("GET", "m"))
 
 
 class PlainPorts(AllPorts, unittest.TestCase):

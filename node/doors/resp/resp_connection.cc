@@ -71,7 +71,15 @@ bool RespConnection::has_room() const {
 // The transport moves the rest of its input whenever some is used. Doing that for each part of a long
 // pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
 size_t RespConnection::on_bytes(std::string_view available) {
+  if (available.empty()) {
+    notice_hang_up();
+    return 0;
+  }
+  drop_abandoned_input();
+  const size_t fresh = available.size() - served_bytes_ - waiting_bytes_;
   const size_t used = serve(available.substr(served_bytes_));
+  const Time now = node().clock.now();
+  if (used > 0) last_served_at_ = now;
   progress_.on_received(used);
   session_.port.totals.input_bytes += used;
   served_bytes_ += used;
@@ -81,9 +89,20 @@ size_t RespConnection::on_bytes(std::string_view available) {
     served_bytes_ = waiting_bytes_ = 0;
     return available.size();
   }
+  arrivals_.remove(used);
+  if (const size_t left = std::min(fresh, waiting_bytes_); left > 0)
+    arrivals_.add(left, node().transport.arrival_of(session_.id, left - 1, now));
   has_paused_reading_ = waiting_bytes_ > 0 && must_pause_reading();
   if (has_paused_reading_) node().transport.pause_reading(session_.id);
   return served_bytes_ < waiting_bytes_ / 16 ? 0 : std::exchange(served_bytes_, 0);
+}
+
+// The commands that wait are not parsed yet, so each of them counts as a write.
+void RespConnection::drop_abandoned_input() {
+  const std::optional<Time> oldest = arrivals_.oldest();
+  if (!oldest || state_ != State::kOpen) return;
+  hang_up_.on_write(*oldest);
+  if (hang_up_.has_given_up()) drop_commands("the client closed its connection while its commands waited");
 }
 
 size_t RespConnection::serve(std::string_view available) {
@@ -139,6 +158,8 @@ void RespConnection::count_input() {
 
 void RespConnection::drop_commands(const std::string& why) {
   node().log.warning("node", cat("Redis client ", session_.remote.address, " is being disconnected: ", why));
+  // The error tells the outcome of writes, so a client that has closed only its side must get it.
+  writes_end_ = first_run_ + runs_.size() + 1;
   refuse_and_close(overloaded(cat(why, ", so this one and all after it were dropped")));
 }
 
@@ -249,10 +270,18 @@ void RespConnection::write_replies() {
     has_paused_reading_ = false;
     node().transport.resume_reading(session_.id);
   }
-  if (state_ == State::kHungUp && first_run_ >= writes_end_) return end();
+  if (state_ == State::kHungUp && first_run_ >= writes_end_) finish_reads();
   if (state_ == State::kClosing && runs_.empty() &&
       node().transport.unsent_bytes(session_.id) <= DoorBudget::kClosingBytesMax)
     end();
+}
+
+// A client that hangs up right behind its last command may have closed only its side, so it gets the replies
+// to its reads too. They must not add to an overload, because the client may just as well be gone.
+void RespConnection::finish_reads() {
+  if (!has_left_at_once_) return end();
+  state_ = State::kClosing;
+  if (session_.caller) node().service.drop_reads_of(*session_.caller, session_.id);
 }
 
 // The reply to a write is never replaced, because it tells the outcome.
@@ -335,14 +364,19 @@ void RespConnection::check_progress(const DoorTick& tick) {
   refuse_and_close(unavailable(why));
 }
 
-void RespConnection::on_hung_up() {
-  node().transport.keep_output(session_.id);
-  state_ = State::kHungUp;
+void RespConnection::notice_hang_up() {
   hang_up_.on_closed();
   // A write that is already running also shows how long the client has waited.
   for (const RespRun& run : runs_) {
     if (!run.is_done() && run.write_arrival()) hang_up_.on_write(*run.write_arrival());
   }
+}
+
+void RespConnection::on_hung_up() {
+  node().transport.keep_output(session_.id);
+  state_ = State::kHungUp;
+  has_left_at_once_ = node().clock.now() < last_served_at_ + HangUpWatch::kPatience;
+  notice_hang_up();
   stop_reading();
   advance();
 }

@@ -20,6 +20,7 @@
 #include "node/doors/login_watch.h"
 #include "node/doors/progress_watch.h"
 #include "node/doors/resp/command_order.h"
+#include "node/doors/resp/input_arrivals.h"
 #include "node/doors/resp/missing_databases.h"
 #include "node/doors/resp/resp_dispatcher.h"
 #include "node/doors/resp/resp_run.h"
@@ -40,6 +41,7 @@ class RespConnection {
   // `on_ended` is called once, when the connection needs no more calls.
   RespConnection(RespPort& port, ConnectionId id, const Remote& remote, std::function<void()> on_ended);
 
+  // An empty `available` means that the client has hung up behind the commands that wait.
   size_t on_bytes(std::string_view available);
   void on_reply(uint64_t request, const ClientReply& reply);
   // Ends overdue commands, and closes the connection if the client is too slow. A stall of the node does not
@@ -50,8 +52,8 @@ class RespConnection {
   // sends the notification.
   void announce_master(const std::vector<std::string>& candidates);
 
-  // The client has closed the connection. The writes that were accepted are still answered. They run as in
-  // Redis, unless the client has given up on them.
+  // The client has closed the connection, and no more input comes. The accepted commands run and are answered
+  // as in Redis, unless the client has given up on them.
   void on_hung_up();
   HangUpWatch& hang_up_watch() { return hang_up_; }
   // Accepts no more commands. The connection closes once the accepted ones have their replies.
@@ -63,7 +65,7 @@ class RespConnection {
   enum class State : uint8_t {
     kOpen,
     kClosing,  // The connection accepts no more commands, and closes once all replies are sent.
-    kHungUp,   // The same, but it waits only for the replies up to the last write.
+    kHungUp,   // The client has closed the connection, and the replies up to the last write are awaited.
     kEnded,
   };
 
@@ -75,6 +77,8 @@ class RespConnection {
   bool is_pipeline_full() const;
   bool must_pause_reading() const { return must_save_memory() || is_pipeline_full(); }
   bool has_room() const;
+  void notice_hang_up();
+  void drop_abandoned_input();
   size_t serve(std::string_view available);
   void accept(RespTask task, size_t bytes_behind = 0);
   void count_input();
@@ -88,6 +92,7 @@ class RespConnection {
   void advance();
   void write_replies();
   void write_reply(RespRun& run);
+  void finish_reads();
   void check_progress(const DoorTick& tick);
 
   const std::function<void()> on_ended_;
@@ -110,9 +115,12 @@ class RespConnection {
   std::map<uint64_t, size_t> postponed_reads_;
   std::map<uint64_t, size_t> repeated_reads_;  // They have been submitted again, and their room is reserved.
 
-  size_t waiting_bytes_ = 0;  // commands that wait in the transport
-  size_t served_bytes_ = 0;   // input that was processed but not yet reported to the transport
-  size_t input_bytes_ = 0;    // all input that isn't part of a run, as counted in RespMemory
+  size_t waiting_bytes_ = 0;       // commands that wait in the transport
+  size_t served_bytes_ = 0;        // input that was processed but not yet reported to the transport
+  size_t input_bytes_ = 0;         // all input that isn't part of a run, as counted in RespMemory
+  InputArrivals arrivals_;         // of the commands that wait in the transport
+  Time last_served_at_;            // when input was last processed
+  bool has_left_at_once_ = false;  // The client has hung up right behind its last command.
 
   Time log_in_by_;
   LoginWatch login_;

@@ -115,9 +115,10 @@ TEST_F(RespDoorTest, ARequestWithoutAnAnswerEndsAfterItsDeadline) {
             "-UNKNOWN the command may have been done in part: timed out without an answer\r\n");
 }
 
-TEST_F(RespDoorTest, AfterAHangUpWritesGoOnAndReadsStop) {
+TEST_F(RespDoorTest, AfterALateHangUpWritesGoOnAndReadsStop) {
   const ConnectionId id = accept();
   send(id, "INCR a\r\nEXPIRE a 60\r\nDBSIZE\r\n");
+  pass(1);
   door_.on_closed(id, {});
 
   answer(0, result({.number = 1}));
@@ -127,6 +128,54 @@ TEST_F(RespDoorTest, AfterAHangUpWritesGoOnAndReadsStop) {
   EXPECT_TRUE(asked_.empty());
   EXPECT_EQ(transport_.sent(id), ":1\r\n:1\r\n") << "the client may have closed only its side";
   EXPECT_FALSE(door_.owns(id));
+}
+
+TEST_F(RespDoorTest, AClientThatHangsUpAtOnceGetsAllRepliesHoweverLongTheyTake) {
+  const ConnectionId id = accept();
+  send(id, "DBSIZE\r\nINCR a\r\nGET b\r\n");
+  door_.on_bytes(id, {});
+  pass(1);
+
+  answer(0, {.body = ScanPage{}});
+  send(id, "");
+  door_.on_closed(id, {});
+  EXPECT_FALSE(door_.hang_up_watch(id)->has_given_up());
+  answer(0, result({.number = 1}));
+  answer(0, result({.number = 1, .value = Value{.bytes = "v"}}));
+
+  EXPECT_EQ(transport_.sent(id), ":0\r\n:1\r\n$1\r\nv\r\n");
+  EXPECT_FALSE(door_.owns(id));
+}
+
+TEST_F(RespDoorTest, AWriteThatHasWaitedBehindAReadIsDroppedBeforeTheEndOfTheInputIsRead) {
+  const ConnectionId id = accept();
+  send(id, "DBSIZE\r\nINCR a\r\n");
+  pass(1);
+  transport_.hung_up.insert(id);
+
+  answer(0, {.body = ScanPage{}});
+  send(id, "");
+
+  EXPECT_TRUE(asked_.empty());
+  EXPECT_EQ(transport_.sent(id),
+            ":0\r\n-OVERLOADED the client closed its connection while its commands waited, so this one and "
+            "all after it were dropped\r\n");
+}
+
+TEST_F(RespDoorTest, OnlyTheCommandsThatStillWaitShowHowLongAClientHasWaited) {
+  const ConnectionId id = accept();
+  send(id, "DBSIZE\r\nDBSIZE\r\n");
+  pass(1);
+  send(id, "INCR a\r\n");
+  answer(0, {.body = ScanPage{}});
+  send(id, "");
+  door_.on_bytes(id, {});
+
+  answer(0, {.body = ScanPage{}});
+  send(id, "");
+
+  EXPECT_EQ(asked_.size(), 1U);
+  EXPECT_FALSE(door_.hang_up_watch(id)->has_given_up());
 }
 
 TEST_F(RespDoorTest, OnlyAClientThatHasWaitedBeforeItsHangUpHasGivenUpOnItsQueuedCommands) {
