@@ -77,13 +77,17 @@ class Kvctl(unittest.TestCase):
         bucket = ("--bucket", "shown")
         self.ok(*bucket, "load", "-", stdin=lines_of(HASH, SET))
         self.ok(*bucket, "incr", "counter", "3")
-        self.assertEqual(json.loads(self.ok(*bucket, "get", "hash")), {"name": "Ada", "\ufffd": "\0"})
-        self.assertEqual(json.loads(self.ok(*bucket, "get", "set")), ["", "red", "\ufffd"])
+        for key in ("hash", "set"):
+            answer = self.node.kvctl(*bucket, "get", key)
+            self.assertEqual((answer.returncode, answer.stdout), (WRONG_USE, b""))
+            self.assertIn(f"is a {key} with bytes that are not UTF-8; kvctl get --json".encode(), answer.stderr)
         self.assertLessEqual(HASH.items(), self.node.json(*bucket, "get", "hash").items())
         listed = map(json.loads, self.ok(*bucket, "--json", "scan").splitlines())
         self.assertEqual({entry["key"]: entry.get("type") for entry in listed if "key" in entry},
                          {"hash": "hash", "set": "set", "counter": None})
         self.assertRegex(self.ok(*bucket, "explain", "counter"), r"type cell\n +share \S+ adds 3\n")
+        self.ok(*bucket, "load", "-", stdin=lines_of({"key": "text", "type": "set", "members_b64": ["w6k="]}))
+        self.assertEqual(json.loads(self.ok(*bucket, "get", "text")), ["\u00e9"])
         self.assertIn("member 'red' added by", self.ok(*bucket, "explain", "set"))
         self.assert_refused("another type", *bucket, "incr", "set")
 

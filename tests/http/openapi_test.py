@@ -170,7 +170,10 @@ class Answers(unittest.TestCase):
         for key in ("hash", "set"):
             self.check(200, "POST", "/v1/update",
                        json={"key": key, "keep_going": True, "ops": [{"op": "incr"}, {"op": "read"}]})
-            self.check(200, "GET", f"/v1/kv/{key}")
+        self.check(200, "GET", "/v1/kv/hash")
+        self.check(400, "GET", "/v1/kv/set")
+        self.check(200, "POST", "/v1/update", json={"key": "words", "ops": [{"op": "sadd", "member": "a"}]})
+        self.check(200, "GET", "/v1/kv/words")
         self.check(409, "POST", "/v1/update", json={"key": "set", "ops": [{"op": "incr"}]})
 
     def check_conditions(self):

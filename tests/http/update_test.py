@@ -59,14 +59,24 @@ class Updates(unittest.TestCase):
     def test_amounts_keep_all_64_bits(self):
         self.assertEqual(self.update("wide", incr(by=2**63 - 1), incr(by=str(-2**63))), [2**63 - 1, -1])
 
+    def test_a_plain_get_shows_a_hash_only_if_it_is_text(self):
+        self.update("plain", {"op": "hset", "field": "name", "value": "Zo\u00eb"})
+        answer = self.get("plain")
+        self.assertEqual(answer.json, {"name": "Zo\u00eb"})
+        self.assertEqual((answer.headers["Ringkv-Type"], answer.headers["Content-Type"]), ("hash", "application/json"))
+        for key, operation in (("field", {"op": "hset", "field_b64": b64(b"\xff"), "value": "v"}),
+                               ("value", {"op": "hset", "field": "f", "value_b64": b64(b"\xff")}),
+                               ("member", {"op": "sadd", "member_b64": b64(b"\xff")})):
+            self.update(f"binary-{key}", operation)
+            answer = self.get(f"binary-{key}")
+            self.assertEqual(answer.status, 400, answer)
+            self.assertIn("not UTF-8: add format=json", answer.json["error"]["message"])
+
     def test_a_hash_has_fields_of_any_bytes(self):
         results = self.update("typed/hash", {"op": "hset", "field": "name", "value": "Ada"}, incr(field="n", by=2),
                               {"op": "hset", "field_b64": b64(b"\xff"), "value_b64": b64(b"\0")},
                               {"op": "hset", "field": "name", "value": "Grace"}, {"op": "hdel", "field": "absent"})
         self.assertEqual(results, [1, 2, 1, 0, 0])
-        answer = self.get("typed/hash")
-        self.assertEqual(answer.json, {"n": "2", "name": "Grace", "\ufffd": "\0"})
-        self.assertEqual((answer.headers["Ringkv-Type"], answer.headers["Content-Type"]), ("hash", "application/json"))
         exact = {"type": "hash",
                  "fields_b64": {b64(b"n"): b64(b"2"), b64(b"name"): b64(b"Grace"), b64(b"\xff"): b64(b"\0")}}
         batch = request(self.node, "POST", "/v1/batch", json={"ops": [{"op": "get", "key": "typed/hash"}]})

@@ -12,6 +12,7 @@
 #include "tools/kvctl/flags/command_line.h"
 #include "tools/kvctl/standard_output.h"
 #include "tools/kvctl/update_options.h"
+#include "util/value_entries.h"
 
 namespace ringkv::tools {
 namespace {
@@ -115,6 +116,11 @@ int run_get(Session& session, const GetVerb& verb) {
     complain("key " + display_key(verb.key) + " has " + std::to_string(result->values.size()) +
              " concurrent values; kvctl get --json prints them all, and a put replaces them by one");
     return kSeveralValues;
+  }
+  if (!has_only_utf8(result->entries)) {
+    return fail(
+        invalid_argument("key " + display_key(verb.key) + " is a " + std::string(name_of(result->type)) +
+                         " with bytes that are not UTF-8; kvctl get --json prints its entries in base64"));
   }
   write_out(result->values.front());
   return kDone;
@@ -263,7 +269,8 @@ void add_get(CommandLine& line) {
       "Print a key's value\n"
       "Only the value's bytes are printed, with no newline added. If the key has several concurrent "
       "values (siblings), the exit code is 6; --json prints them all, with the context. A hash or set "
-      "is printed as JSON. In a consistent bucket, --json also prints the key's revision.",
+      "is printed as JSON, and needs --json if it has bytes that are not UTF-8. In a consistent bucket, "
+      "--json also prints the key's revision.",
       "kvctl get greeting --json");
   add_words(get, {key_word()});
   add_replica_count(get, "--r", asked.r,

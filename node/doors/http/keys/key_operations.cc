@@ -18,6 +18,7 @@
 #include "node/slow/finished_request.h"
 #include "ringkv/json.h"
 #include "util/base64.h"
+#include "util/value_entries.h"
 
 namespace ringkv {
 namespace {
@@ -65,6 +66,11 @@ std::string cut_get_json(const NamedKey& key, GetResult& got, size_t value_bytes
 
 HttpResponse get_response(const NamedKey& key, KeyOperations::Format format,
                           std::optional<size_t> value_bytes, GetResult got) {
+  if (format == KeyOperations::Format::kRaw && !has_only_utf8(got.entries)) {
+    return error_response(invalid_argument(
+        cat("key ", display_key(key.key), " is a ", name_of(got.type),
+            " with bytes that are not UTF-8: add format=json to get its entries in base64")));
+  }
   HttpResponse response;
   if (!got.found()) {
     response = error_response(not_found(cat("key ", display_key(key.key), " was not found")));
