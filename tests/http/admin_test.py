@@ -1,11 +1,12 @@
 """The administration routes of a real cluster: their documents are kvctl's, and their changes take effect."""
 import concurrent.futures
 import itertools
+import os
 import signal
 import time
 import unittest
 
-from processes import HINTS_OFF, ROUNDS_OFF, Cluster, cut_off, heal, load, wait_joined, wait_until
+from processes import HINTS_OFF, ROUNDS_OFF, Cluster, Node, cut_off, heal, load, wait_joined, wait_until
 from support import request
 
 # These differ between two looks at an idle cluster.
@@ -110,9 +111,10 @@ class WholeCluster(AdminCase):
         for one, other in itertools.permutations(self.cluster.live(), 2):
             wait_until(lambda: request(one, "GET", f"/v1/local/missed?node={other.name}").status == 200,
                        f"{one.name} to reach {other.name}")
-        wait_until(lambda: not self.ask("POST", "/v1/repair", {"node": "n2"})["partial"], "a whole repair of n2")
+        wait_until(lambda: not self.ask("POST", "/v1/repair", {"node": "n2", "strict": False})["partial"],
+                   "a whole repair of n2")
         self.assertFalse(self.get("/v1/local/missed?node=n3")["found"])
-        self.assertEqual(self.ask("POST", "/v1/repair", {"node": "n3"})["differences"], 1)
+        self.assertEqual(self.ask("POST", "/v1/repair", {"node": "n3", "strict": False})["differences"], 1)
         self.assertTrue(self.get("/v1/local/missed?node=n3")["found"])
 
     def test_a_draft_shows_at_once_and_is_cancelled(self):
@@ -167,6 +169,7 @@ class WholeCluster(AdminCase):
                 ("PUT", "throttle", {"rate": 0}, "the minimum is 1KiB"),
                 ("POST", "repair", {"accept_loss": True}, "accept_loss"),
                 ("POST", "scrub", {"node": "n9"}, "n9"),
+                ("POST", "purge", {"strict": "no"}, "strict"),
                 ("POST", "purge", {"node": ""}, "is empty")):
             with self.subTest(target=target, body=body):
                 self.refused(method, f"/v1/{target}", body, 400, words)
@@ -174,14 +177,14 @@ class WholeCluster(AdminCase):
         self.assertEqual(self.get("/v1/ring")["digest"], digest)
 
     def test_the_lagging_pairs_can_be_listed_alone(self):
-        self.ask("POST", "/v1/repair")
+        self.ask("POST", "/v1/repair", {"strict": False})
         wait_until(lambda: self.get("/v1/lag?lagging=true")["pairs"] == [], "no pair to lag")
         self.assertEqual(self.get("/v1/lag?lagging=true")["omitted"], 6)
         self.assertEqual(len(self.get("/v1/lag")["pairs"]), 6)
         self.assertEqual(request(self.cluster["n1"], "GET", "/v1/lag?lagging=few").status, 400)
 
     def test_many_watchers_share_one_gathering_a_second(self):
-        self.ask("POST", "/v1/repair")  # From now on, compared_s differs in every gathering.
+        self.ask("POST", "/v1/repair", {"strict": False})  # From now on, compared_s differs in every gathering.
         begun = time.monotonic()
         documents = set()
 
@@ -238,8 +241,13 @@ class ChangingCluster(AdminCase):
         self.cluster["n3"].end(signal.SIGKILL)
         wait_until(lambda: self.cluster.states(self.node)["n3"] == "down", "n3 to be down")
         self.assert_named("n3")
-        repaired = self.ask("POST", "/v1/repair")
-        self.assertEqual((repaired["partial"], repaired["unreachable"]), (True, ["n3"]))
+        for work in ("/v1/repair", "/v1/scrub", "/v1/purge"):
+            failed, accepted = self.ask("POST", work, status=503), self.ask("POST", work, {"strict": False})
+            self.assertRegex(failed["error"]["message"], 'not done on 1 member.*n3.*"strict": false')
+            self.assertEqual(set(failed), {"error", *accepted})
+            for report in (failed, accepted):
+                self.assertEqual((report["partial"], report["unreachable"]), (True, ["n3"]))
+        self.refused("POST", "/v1/repair", {"node": "n2"}, 503, "not all owners could be compared")
         self.refused("POST", "/v1/scrub", {"node": "n3"}, 503, "n3")
 
         epoch = self.ask("POST", "/v1/plan", {"steps": [["leave", "n3"]]})["from_epoch"]
@@ -252,6 +260,26 @@ class ChangingCluster(AdminCase):
             self.cluster[name].freeze()
         answer = request(self.node, "POST", "/v1/buckets?timeout=300ms", json={"name": "b"})
         self.assertIn((answer.status, answer.json["error"]["outcome"]), ((503, "failed"), (504, "unknown")))
+
+
+class DamagedNode(unittest.TestCase):
+    def test_a_scrub_that_finds_damage_fails_even_if_it_is_not_strict(self):
+        node = self.enterContext(Node(http=True))
+        load(node, ((f"k{i}", os.urandom(200).hex()) for i in range(1500)))
+        node.end()
+        node.start()  # This writes the log into table files.
+        busy = ("engine.compactions_running", "engine.compaction_pending")
+        wait_until(lambda: not any(node.json("stats")[figure] for figure in busy), "the store to rest")
+        table = max((node.data / "db").glob("*.sst"), key=lambda path: path.stat().st_size)
+        with open(table, "r+b") as file:
+            file.seek(table.stat().st_size // 3)
+            file.write(b"rot" * 10)
+
+        answer = request(node, "POST", "/v1/scrub", json={"strict": False})
+
+        self.assertEqual(answer.status, 500, answer)
+        self.assertEqual(answer.json["error"]["code"], "CORRUPTION")
+        self.assertIn(answer.json["problems"][0], answer.json["error"]["message"])
 
 
 if __name__ == "__main__":

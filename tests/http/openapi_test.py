@@ -41,7 +41,7 @@ def strict(schema):
         schema["oneOf"] = [strict(choice) for choice in schema["oneOf"]]
     if "properties" in schema:
         schema["properties"] = {name: strict(field) for name, field in schema["properties"].items()}
-        schema["additionalProperties"] = False
+        schema["additionalProperties"] = schema.get("additionalProperties") is True
     return schema
 
 
@@ -229,7 +229,7 @@ class Answers(unittest.TestCase):
         self.check(400, "DELETE", "/v1/buckets/")
         self.check(200, "PATCH", "/v1/sites/default", json={"name": "eu"})
         for work in ("repair", "scrub", "purge"):
-            self.check(200, "POST", f"/v1/{work}", json={"node": "n2"})
+            self.check(200, "POST", f"/v1/{work}", json={"node": "n2", "strict": False})
         self.check(200, "POST", "/v1/tasks/pause", json={})
         self.check(201, "POST", "/v1/buckets", json={"name": "held"})
         self.check(200, "DELETE", "/v1/buckets/held")
@@ -256,7 +256,8 @@ class Answers(unittest.TestCase):
         self.check(200, "PUT", "/v1/kv/k?w=3", "a hint for n3")
         wait_until(lambda: self.check(200, "GET", "/v1/hints").json["peers"], "the hint")
         self.check_reports()
-        self.check(200, "POST", "/v1/repair")
+        self.check(200, "POST", "/v1/repair", json={"strict": False})
+        self.check(503, "POST", "/v1/repair")
         self.check(503, "GET", "/v1/stats?node=n3")
         self.check(503, "GET", "/v1/nodes/n3")
         for name in ("n2", "n4"):

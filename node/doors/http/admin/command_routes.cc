@@ -13,8 +13,10 @@
 #include "base/requests/admin_requests.h"
 #include "base/requests/security_requests.h"
 #include "base/text.h"
+#include "client/api/admin/counted.h"
 #include "client/api/admin/scrub_follower.h"
 #include "client/api/json/json_document.h"
+#include "client/api/json/json_writer.h"
 #include "node/doors/http/admin/admin_body.h"
 #include "node/doors/http/admin/admin_calls.h"
 #include "node/doors/http/admin/member_gathering.h"
@@ -117,6 +119,37 @@ void begin_work<ClientScrub>(const MemberWork& work) {
   follow_scrub(work, std::make_shared<ScrubFollower>(work.member, work.clock.wall_now() << 1, work.timeout));
 }
 
+Status incomplete(StatusCode code, std::string_view shortfall) {
+  return {code, cat(shortfall, R"(; with "strict": false in the body, the status is 200 in this case)")};
+}
+
+// Judges what the members that have answered have found, as kvctl does.
+Status check_findings(const PurgeOfAll&, bool /*strict*/) { return {}; }
+
+Status check_findings(const RepairOfAll& all, bool strict) {
+  if (!strict || !all.sum.partial || !all.unknown.empty()) return {};
+  return incomplete(StatusCode::kUnavailable,
+                    "not all owners could be compared, so repeat the request later");
+}
+
+Status check_findings(const ScrubOfAll& all, bool /*strict*/) {
+  if (all.sum.problems.empty()) return {};
+  return {StatusCode::kCorruption, cat("the scrub has found ", counted(all.sum.problems.size(), "problem"),
+                                       "; the first is: ", all.sum.problems.front())};
+}
+
+// The response keeps the fields of the report, because they say what was done.
+HttpResponse error_with_report(const Status& why, std::string_view report) {
+  HttpResponse response = error_response(why);
+  JsonWriter out;
+  out.begin_object();
+  out.fields_of(response.body);
+  out.fields_of(report);
+  out.end_object();
+  response.body = out.take();
+  return response;
+}
+
 // Gives the members their work one after the other, as kvctl does, so that only one is busy at a time.
 template <class Request, class Report>
 struct MaintenanceRun {
@@ -124,11 +157,7 @@ struct MaintenanceRun {
     const size_t next = run->asked.answers.size() + run->asked.unanswered.size();
     if (next == run->members.size()) {
       run->reports->forget();
-      // A 503 would invite the client to start the work again.
-      if (run->asked.answers.empty() && run->timed_out)
-        return run->call->fail(
-            unknown_outcome(cat("the work may be going on: ", reason_of(*run->timed_out))));
-      return run->call->respond(response_of_members(run->asked, to_json(together(run->asked))));
+      return run->call->respond(run->response());
     }
     const Time begun = run->clock.now();
     const auto done = [run, next, begun](ClientReply reply) {
@@ -142,10 +171,32 @@ struct MaintenanceRun {
     begin_work<Request>({run->clock, run->call, run->members[next], run->timeout, done});
   }
 
+  HttpResponse response() const {
+    if (asked.answers.empty() && timed_out) return error_response(unknown_outcome(why_timed_out()));
+    const auto all = together(asked);
+    HttpResponse report = response_of_members(asked, to_json(all));
+    if (asked.answers.empty()) return report;
+    Status verdict = check_findings(all, strict);
+    if (verdict.ok() && strict) verdict = check_all_have_answered();
+    return verdict.ok() ? report : error_with_report(verdict, report.body);
+  }
+
+  Status check_all_have_answered() const {
+    if (asked.unanswered.empty()) return {};
+    // A 503 would invite the client to start the work again.
+    if (timed_out) return incomplete(StatusCode::kUnknownOutcome, why_timed_out());
+    return incomplete(StatusCode::kUnavailable,
+                      cat("the work is not done on ", counted(asked.unanswered.size(), "member"),
+                          ", so repeat the request later (", reason_of(asked.unanswered.front()), ")"));
+  }
+
+  std::string why_timed_out() const { return cat("the work may be going on: ", reason_of(*timed_out)); }
+
   const Clock& clock;
   HttpCallPtr call;
   std::shared_ptr<SharedReports> reports;
   std::optional<Duration> timeout;  // for each member
+  bool strict = true;               // Work that is incomplete is an error.
   std::vector<std::string> members;
   Asked<Report> asked = {};
   std::optional<Unanswered> timed_out = {};
@@ -156,18 +207,19 @@ HttpRoute maintenance_route(const std::shared_ptr<SharedReports>& reports, const
   const auto handle = [reports, &clock](const HttpCallPtr& call, JsonFields& fields) {
     const std::optional<std::string> node = fields.text("node");
     if (node && node->empty()) fields.refuse("node", "is empty: leave it out to mean all members");
+    const bool strict = fields.find("strict") == nullptr || fields.flag("strict");
     std::optional<Duration> timeout;
     if (call->parameters.duration("timeout")) timeout = call->timeout();
     if (call->failed(fields.status()) || call->failed(call->parameters.status())) return;
-    ask_node<RingInfo>(
-        call, {ClientRing{}, timeout.value_or(kWorkTimeoutDefault)},
-        [call, reports, node, timeout, &clock](const RingInfo& ring) {
-          using Run = MaintenanceRun<Request, typename Request::Report>;
-          Run::ask_next(std::make_shared<Run>(Run{
-              clock, call, reports, timeout, node ? std::vector<std::string>{*node} : member_names(ring)}));
-        });
+    ask_node<RingInfo>(call, {ClientRing{}, timeout.value_or(kWorkTimeoutDefault)},
+                       [call, reports, node, timeout, strict, &clock](const RingInfo& ring) {
+                         using Run = MaintenanceRun<Request, typename Request::Report>;
+                         Run::ask_next(std::make_shared<Run>(
+                             Run{clock, call, reports, timeout, strict,
+                                 node ? std::vector<std::string>{*node} : member_names(ring)}));
+                       });
   };
-  return route_named(Request::kTraits.route, Request::kTraits.role, {"node"}, handle);
+  return route_named(Request::kTraits.route, Request::kTraits.role, {"node", "strict"}, handle);
 }
 
 }  // namespace
