@@ -2,6 +2,7 @@ package ringkv
 
 import (
 	"context"
+	"encoding/base64"
 	"math"
 	"net/http"
 	"time"
@@ -32,6 +33,14 @@ func Follow() Option { return Option{"Follow", "", true} }
 // startCursor lies before the first page. It is never sent to a node.
 const startCursor = "(start)"
 
+// cursorKeyBytesMax is the longest key for which cursorBehind leaves room in a URL.
+const cursorKeyBytesMax = 8 << 10
+
+// cursorBehind returns the cursor with which a scan continues behind a key. It doesn't work for an index.
+func cursorBehind(key string) string {
+	return inQuery("key." + base64.StdEncoding.EncodeToString([]byte(key)))
+}
+
 // A Scanner iterates over keys. It needs no closing, and is not safe for concurrent use.
 //
 //	scan := db.Scan("orders/")
@@ -46,6 +55,7 @@ type Scanner struct {
 
 	page          []wireEntry
 	before, after string // These cursors lie on both sides of the page.
+	passedKey     string // The scan can resume behind this key of the page.
 	left          int    // The limit allows so many further keys.
 	answered      bool
 	done          bool
@@ -93,6 +103,8 @@ func (s *Scanner) Next(ctx context.Context) bool {
 	s.entry.KeyOnly = !valueOf(s.opts, "KeysOnly", true) // The option holds the parameter "values".
 	if s.entry.Cursor != "" {
 		s.before = s.entry.Cursor
+	} else if len(s.entry.Key) <= cursorKeyBytesMax {
+		s.passedKey = s.entry.Key
 	}
 	s.left--
 	return true
@@ -103,7 +115,7 @@ type scanPage struct {
 	After   string
 }
 
-// fetch lets the last page end at the limit, because only the rows of an index have cursors of their own.
+// fetch lets the last page end at the limit, so that the node reads no key in vain.
 func (s *Scanner) fetch(ctx context.Context) error {
 	opts := append(s.opts, After(s.after))
 	if s.left < valueOf(opts, "PageSize", 1000) {
@@ -117,6 +129,7 @@ func (s *Scanner) fetch(ctx context.Context) error {
 		return err
 	}
 	s.page, s.before, s.after, s.done = got.Entries, s.after, got.After, got.After == ""
+	s.passedKey = ""
 	return nil
 }
 
@@ -138,10 +151,14 @@ func (s *Scanner) follow(ctx context.Context, opts options) error {
 	return err
 }
 
-// Cursor is the argument of After for a later scan of the same range. It is exact once Next has returned false, and
-// empty only if the range has ended. Before that, it repeats the keys of the present page, unless the scan reads an
-// index. Follow has no cursor.
+// Cursor is the argument of After for a later scan of the same range. That scan continues behind the last key
+// that Next has advanced to. The cursor is empty only if the range has ended. Follow has no cursor.
+//
+// Within a page, the cursor doesn't move past a key of more than 8 KiB, so the later scan may repeat such keys.
 func (s *Scanner) Cursor() string {
+	if len(s.page) > 0 && s.passedKey != "" {
+		return cursorBehind(s.passedKey)
+	}
 	cursor, hasEnded := s.after, s.done
 	if len(s.page) > 0 {
 		cursor, hasEnded = s.before, false

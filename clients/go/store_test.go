@@ -189,7 +189,7 @@ func TestAScanWithoutValuesFindsItsKeysAndItsCursorSkipsNone(t *testing.T) {
 		io.WriteString(w, `{"entries": [{"key_b64": "YQ=="}, {"key_b64": "Yg=="}], "after": "behind"}`)
 	})
 	scan := db.Scan("", KeysOnly(), After("before"))
-	for _, want := range []string{"before", "behind"} {
+	for _, want := range []string{inQuery("key.YQ=="), "behind"} {
 		if !scan.Next(context.Background()) || !scan.Entry().Found() || scan.Cursor() != want {
 			t.Errorf("got %v, %q and %v, want the cursor %q", scan.Entry(), scan.Cursor(), scan.Err(), want)
 		}

@@ -194,6 +194,29 @@ class Calls(TestCase):
         with self.assert_error("INVALID_ARGUMENT"):
             db("scan_part", prefix=b"part/", limit=0)
 
+    @with_each(HTTP_CLIENTS)
+    def test_a_scan_that_is_left_within_a_page_resumes_behind_its_last_key(self, db):
+        for options in ({"bucket": db.client}, {"bucket": db.client, "reverse": True},
+                        {"bucket": f"{db.client}-siblings"}):
+            items = [{"key": b"left/\xfb\xff%d" % n, "value": b""} for n in range(10)]
+            db("put_many", items=items, bucket=options["bucket"])
+            expected, cursor = items_of(db("scan", prefix=b"left/", **options)), None
+            for start in (0, 3, 6, 9):
+                part = db("scan_part", prefix=b"left/", leave_after=3, after=cursor, **options)
+                cursor = part.get("cursor")
+                self.assertEqual((items_of(part["entries"]), bool(cursor)), (expected[start:start + 3], start < 9))
+
+    @with_each(HTTP_CLIENTS)
+    def test_a_scan_that_is_left_at_a_long_key_resumes_and_skips_none(self, db):
+        bucket = f"{db.client}-left"
+        db("create_bucket", name=bucket, bucket=None)
+        for size, repeated in ((8192, 0), (24_000, 1)):
+            where = {"prefix": b"%d/" % size, "bucket": bucket}
+            for filler in (b"a", b"b"):
+                db("put", key=where["prefix"].ljust(size, filler), value=b"", bucket=bucket)
+            cursor = db("scan_part", leave_after=1, **where)["cursor"]
+            self.assertEqual(len(db("scan_part", after=cursor, **where)["entries"]), 1 + repeated)
+
     @with_each(CLIENTS)
     def test_a_scan_follows_its_range(self, db):
         keys = [b"log/%d" % n for n in range(4)]

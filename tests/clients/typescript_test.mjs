@@ -221,9 +221,9 @@ await test("bad certificates end a call only if no node has a good one", async (
 await test("a scan resumes within its first page", async () => {
   await db.putMany([{ key: "page/a", value: "" }, { key: "page/b", value: "" }]);
   const scan = db.scan("page/");
-  const first = await scan.next();
-  assert.ok(scan.cursor);
-  assert.deepEqual((await db.scan("page/", { after: scan.cursor }).next()).value?.key, first.value?.key);
+  await scan.next();
+  const resumed = db.scan("page/", { after: scan.cursor });
+  assert.deepEqual((await resumed.next()).value?.key, (await scan.next()).value?.key);
 });
 
 await test("the bounds in ScanOptions have the type of a key, as in release 0.4.0", async () => {

@@ -13,6 +13,8 @@ const PAGE_SIZE_DEFAULT = 1000;
 const INDEX_PAGE_SIZE_DEFAULT = 100;
 /** It lies before the first page, and is not empty, so that `while (cursor)` goes on. No node sees it. */
 const START_CURSOR = "(start)";
+/** The cursor behind a longer key might not fit into a URL. */
+const CURSOR_KEY_BYTES_MAX = 8 << 10;
 
 type AnyScanOptions = ScanOptions<Bytes | IndexValue>;
 
@@ -23,12 +25,17 @@ interface PageJson {
 
 export interface Scan extends AsyncGenerator<Entry, void> {
   /**
-   * Give it as `after` to a later scan of the same range. It is exact after `limit` keys, and undefined if the range
-   * has ended. If you leave the loop earlier, it repeats the keys of the present page, unless the scan reads an index.
+   * Give it as `after` to a later scan of the same range. That scan continues behind the last key that this one has
+   * yielded. The cursor is undefined if the range has ended. Within a page, it doesn't move past a key of more than
+   * 8 KiB, so the later scan may repeat such keys.
+   *
    * `follow` has no cursor. The property is optional, so that a test's fake of `scan` can return a plain generator.
    */
   readonly cursor?: string | undefined;
 }
+
+/** Returns the cursor with which a scan continues behind a key. It doesn't work for an index. */
+const cursorBehind = (keyInBase64: string): string => base64url("cursor", `key.${keyInBase64}`);
 
 /** Returns a function that fetches the next page, with at most `limit` keys. */
 function pagesOf(cluster: Cluster, call: Call, prefix: Bytes, options: AnyScanOptions) {
@@ -63,20 +70,29 @@ export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: AnySc
   if (follow && (options.reverse || options.after)) throw new TypeError("follow takes neither reverse nor after");
   let left = Math.floor(inRange("limit", options.limit ?? Infinity, 1));
   let cursor: string | undefined = options.after || START_CURSOR;
+  let passedKey: string | undefined; // The scan resumes behind this key in base64, if it stands within a page.
 
   async function* run(): AsyncGenerator<Entry, void> {
     const nextPage = pagesOf(cluster, call, prefix, options);
     while (left > 0 && (follow || cursor !== undefined)) {
-      // The last page ends at the limit, because only the rows of an index have cursors of their own.
+      // The last page ends at the limit, so that the node reads no key in vain.
       const { entries, after } = await nextPage(Math.min(pageSize, left), cursor === START_CURSOR ? undefined : cursor);
       left -= entries.length;
-      for (const entry of entries) {
+      for (const json of entries) {
         call.check();
-        cursor = entry === entries.at(-1) ? after ?? undefined : entry.cursor ?? cursor;
-        yield new Entry(entry, true);
+        const entry = new Entry(json, true);
+        if (json === entries.at(-1)) {
+          cursor = after ?? undefined;
+          passedKey = undefined;
+        } else if (json.cursor) {
+          cursor = json.cursor;
+        } else if (entry.key.length <= CURSOR_KEY_BYTES_MAX) {
+          passedKey = json.key_b64;
+        }
+        yield entry;
       }
       cursor = after ?? undefined;
     }
   }
-  return Object.defineProperty(run(), "cursor", { get: () => cursor }) as Scan;
+  return Object.defineProperty(run(), "cursor", { get: () => passedKey ? cursorBehind(passedKey) : cursor }) as Scan;
 }

@@ -59,6 +59,7 @@ type request struct {
 	Change      bool     `json:"change_existing"`
 	ExistOK     bool     `json:"exist_ok"`
 	PageSize    *int     `json:"page_size"`
+	LeaveAfter  int      `json:"leave_after"`
 	Timeout     *int     `json:"timeout_ms"`
 	TTL         *int     `json:"ttl_ms"`
 	Lease       *int     `json:"lease_ms"`
@@ -344,6 +345,9 @@ func (r request) call(ctx context.Context) (any, error) {
 		scan, entries := db.Scan(string(r.Prefix), opts...), []object{}
 		for scan.Next(ctx) {
 			entries = append(entries, entry(scan.Entry()))
+			if len(entries) == r.LeaveAfter {
+				break
+			}
 		}
 		if r.Call == "scan_part" {
 			return object{"entries": entries, "cursor": scan.Cursor()}, scan.Err()

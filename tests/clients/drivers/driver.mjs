@@ -118,10 +118,13 @@ const calls = {
   }, options),
   runs: () => runs,
   scan: async (request, options) => (await calls.scan_part(request, options)).entries,
-  async scan_part({ prefix }, options) {
+  async scan_part({ prefix, leave_after }, options) {
     const scan = db.scan(bytes(prefix), options);
     const entries = [];
-    for await (const entry of scan) entries.push(entryOf(entry));
+    for await (const entry of scan) {
+      entries.push(entryOf(entry));
+      if (entries.length === leave_after) break;
+    }
     return { entries, cursor: scan.cursor };
   },
   follow({ id, handle, prefix }, options) {
