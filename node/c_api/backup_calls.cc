@@ -13,8 +13,9 @@
 
 using ringkv::c_api::bytes_from;
 using ringkv::c_api::clear_output;
-using ringkv::c_api::create;
+using ringkv::c_api::create_options;
 using ringkv::c_api::enum_from;
+using ringkv::c_api::free_options;
 using ringkv::c_api::guarded;
 using ringkv::c_api::set;
 using ringkv::c_api::text_from;
@@ -73,8 +74,8 @@ std::vector<std::string> warnings_of_backup(const BackupReport& made) {
 }  // namespace
 }  // namespace ringkv::c_api
 
-ringkv_backup_options_t* ringkv_backup_options_create() { return create<ringkv_backup_options_t>(); }
-void ringkv_backup_options_free(ringkv_backup_options_t* options) { delete options; }
+ringkv_backup_options_t* ringkv_backup_options_create() { return create_options<ringkv_backup_options_t>(); }
+void ringkv_backup_options_free(ringkv_backup_options_t* options) { free_options(options); }
 
 void ringkv_backup_options_cancel(ringkv_backup_options_t* options) {
   if (options != nullptr) options->cancelled = true;
@@ -104,8 +105,10 @@ ringkv_code_t ringkv_backup_options_set_bytes_per_second(ringkv_backup_options_t
   return set(options, __func__, [&](auto& to) { to.bytes_per_second = bytes; });
 }
 
-ringkv_restore_options_t* ringkv_restore_options_create() { return create<ringkv_restore_options_t>(); }
-void ringkv_restore_options_free(ringkv_restore_options_t* options) { delete options; }
+ringkv_restore_options_t* ringkv_restore_options_create() {
+  return create_options<ringkv_restore_options_t>();
+}
+void ringkv_restore_options_free(ringkv_restore_options_t* options) { free_options(options); }
 
 void ringkv_restore_options_cancel(ringkv_restore_options_t* options) {
   if (options != nullptr) options->cancelled = true;

@@ -73,10 +73,10 @@ using ringkv::c_api::set;
 using ringkv::c_api::text_from;
 
 ringkv_bucket_options_t* ringkv_bucket_options_create() {
-  return ringkv::c_api::create<ringkv_bucket_options_t>();
+  return ringkv::c_api::create_options<ringkv_bucket_options_t>();
 }
 
-void ringkv_bucket_options_free(ringkv_bucket_options_t* options) { delete options; }
+void ringkv_bucket_options_free(ringkv_bucket_options_t* options) { ringkv::c_api::free_options(options); }
 
 ringkv_code_t ringkv_bucket_options_set_separator(ringkv_bucket_options_t* options, const char* separator,
                                                   size_t size) {

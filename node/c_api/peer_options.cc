@@ -31,8 +31,8 @@ void assign_option(std::optional<T>& option, Value value) {
 
 }  // namespace ringkv::c_api
 
-ringkv_options_t* ringkv_options_create() { return ringkv::c_api::create<ringkv_options_t>(); }
-void ringkv_options_free(ringkv_options_t* options) { delete options; }
+ringkv_options_t* ringkv_options_create() { return ringkv::c_api::create_options<ringkv_options_t>(); }
+void ringkv_options_free(ringkv_options_t* options) { ringkv::c_api::free_options(options); }
 
 void ringkv_options_cancel(ringkv_options_t* options) {
   if (options != nullptr) options->cancelled = true;

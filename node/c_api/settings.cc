@@ -2,17 +2,18 @@
 #include "node/c_api/settings.h"
 
 using ringkv::c_api::bytes_from;
-using ringkv::c_api::create;
+using ringkv::c_api::create_options;
 using ringkv::c_api::duration_from;
 using ringkv::c_api::enum_from;
+using ringkv::c_api::free_options;
 using ringkv::c_api::refuse;
 using ringkv::c_api::set;
 using ringkv::c_api::text_from;
 
 // ---- The options of a client
 
-ringkv_client_options_t* ringkv_client_options_create() { return create<ringkv_client_options_t>(); }
-void ringkv_client_options_free(ringkv_client_options_t* options) { delete options; }
+ringkv_client_options_t* ringkv_client_options_create() { return create_options<ringkv_client_options_t>(); }
+void ringkv_client_options_free(ringkv_client_options_t* options) { free_options(options); }
 
 ringkv_code_t ringkv_client_options_add_node(ringkv_client_options_t* options, const char* address) {
   return set(options, __func__, [&](auto& to) { to.nodes.emplace_back(text_from(address, "address")); });
@@ -44,8 +45,10 @@ ringkv_code_t ringkv_client_options_set_site(ringkv_client_options_t* options, c
 
 // ---- The options of a request
 
-ringkv_request_options_t* ringkv_request_options_create() { return create<ringkv_request_options_t>(); }
-void ringkv_request_options_free(ringkv_request_options_t* options) { delete options; }
+ringkv_request_options_t* ringkv_request_options_create() {
+  return create_options<ringkv_request_options_t>();
+}
+void ringkv_request_options_free(ringkv_request_options_t* options) { free_options(options); }
 
 ringkv_code_t ringkv_request_options_set_bucket(ringkv_request_options_t* options, const char* bucket) {
   return set(options, __func__, [&](auto& to) { to.put.bucket = text_from(bucket, "bucket"); });
@@ -161,8 +164,8 @@ void ringkv_request_options_cancel(ringkv_request_options_t* options) {
 
 // ---- The options of a wait
 
-ringkv_wait_options_t* ringkv_wait_options_create() { return create<ringkv_wait_options_t>(); }
-void ringkv_wait_options_free(ringkv_wait_options_t* options) { delete options; }
+ringkv_wait_options_t* ringkv_wait_options_create() { return create_options<ringkv_wait_options_t>(); }
+void ringkv_wait_options_free(ringkv_wait_options_t* options) { free_options(options); }
 
 ringkv_code_t ringkv_wait_options_set_timeout(ringkv_wait_options_t* options, uint64_t ms) {
   return set(options, __func__, [&](auto& to) { to.timeout = duration_from(ms); });

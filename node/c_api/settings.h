@@ -42,6 +42,11 @@ class Settings {
     return guarded(&failure_, [&] { change(value_); });
   }
 
+  void fail_for_lack_of_memory() {
+    last_setter_ = "creating the options";
+    failure_ = new ringkv_error_t{.code = RINGKV_INTERNAL, .message = "out of memory"};
+  }
+
   // Throws if a setter has failed.
   const T& checked() const {
     if (failure_ == nullptr) return value_;
@@ -55,6 +60,26 @@ class Settings {
   ringkv_error_t* failure_ = nullptr;  // owned
   const char* last_setter_ = "";
 };
+
+// The handle that callers get when memory runs out. It is made when the library is loaded, and never freed.
+template <class Handle>
+inline Handle* const kFailedOptions = [] {
+  auto* options = new Handle();
+  options->fail_for_lack_of_memory();
+  return options;
+}();
+
+// It doesn't return NULL, because a call would take that for the defaults and ignore all setters.
+template <class Handle>
+Handle* create_options() {
+  auto* options = create<Handle>();
+  return options != nullptr ? options : kFailedOptions<Handle>;
+}
+
+template <class Handle>
+void free_options(Handle* options) {
+  if (options != kFailedOptions<Handle>) delete options;
+}
 
 template <class T, class Change>
 ringkv_code_t set(Settings<T>* settings, const char* setter, const Change& change) {

@@ -9,3 +9,8 @@ set_property(TARGET c_api_test PROPERTY COMPILE_OPTIONS ${options} -Wstrict-prot
 target_link_libraries(c_api_test PRIVATE ringkv::shared Threads::Threads)
 add_test(NAME c_api COMMAND c_api_test)
 set_tests_properties(c_api PROPERTIES TIMEOUT 600)
+
+add_executable(c_api_memory_test out_of_memory_test.cc)
+target_link_libraries(c_api_memory_test PRIVATE ringkv::shared GTest::gtest GTest::gtest_main ${CMAKE_DL_LIBS})
+add_test(NAME c_api.out_of_memory COMMAND c_api_memory_test)
+set_tests_properties(c_api.out_of_memory PROPERTIES TIMEOUT 600)
