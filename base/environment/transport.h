@@ -44,6 +44,8 @@ struct Listener {
   // clients can't use them up.
   size_t extra_connections = 0;
   // Its connections are read even while their output is stuck. The handler must bound the unused input.
+  // If a connection ends behind unused input, the transport may say so by an on_bytes() without bytes. It
+  // then goes on offering that input, and calls on_closed() once all of it is used.
   bool reads_ahead = false;
 };
 

@@ -14,6 +14,8 @@
 //
 // NULL. Where an argument is required, NULL gives RINGKV_INVALID_ARGUMENT. Bytes may be NULL if their size is
 // 0. An accessor returns 0 or NULL for a NULL handle or an index out of range. Freeing NULL does nothing.
+// If memory runs out, an _options_create function doesn't return NULL, which would mean the defaults. It
+// returns options with which every setter and every call fails.
 //
 // Threads. Any number of threads may use one store, and may share a handle that they pass as `const`. Other
 // handles need one thread at a time, unless a function says otherwise. No handle may be freed while in use.
