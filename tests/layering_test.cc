@@ -31,6 +31,7 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"wire/peer", {"wire/client", "gossip", "replication/protocol"}},
     {"client/api", {"storage/typed"}},
     {"client/backup", {"client/api"}},
+    {"client/bulk", {"client/backup"}},
     {"client", {"client/api", "wire/client", "runtime", "replication/ring"}},
     {"storage/record", {"base"}},
     {"storage/engine", {"storage/record"}},

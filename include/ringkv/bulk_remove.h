@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ringkv/backup_progress.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
@@ -33,10 +34,23 @@ struct RemoveOptions {
 // A key that is absent is no error. UNKNOWN_OUTCOME: at least one delete may or may not have been applied.
 Status remove_keys(Store& store, const std::vector<std::string>& keys, const RemoveOptions& options = {});
 
+// How a job waits for the hints that counted towards W. It doesn't wait for those whose owner is down.
+struct AwaitHintsOptions {
+  std::chrono::milliseconds timeout = std::chrono::seconds(60);
+  BackupProgressCallback on_progress = {};
+};
+
+// Why the reads of a job may have missed writes that were acknowledged before it began.
+struct ReadGaps {
+  std::string shortfall = {};              // If it isn't empty, hints remained or too few owners answered.
+  std::vector<std::string> warnings = {};  // They name the members that could not be asked for their hints.
+};
+
 struct RemoveProgress {
   uint64_t removed = 0;   // keys, by this call
   double share_done = 0;  // of the scan, 0 to 1; in one group of an ordered bucket, 0 until the end
   std::string after;      // a scan's cursor: all keys up to it are done. Empty at the end.
+  ReadGaps gaps = {};     // After a shortfall, keys before the cursor may be left.
 };
 
 struct RemovePrefixOptions {
@@ -44,11 +58,18 @@ struct RemovePrefixOptions {
   std::string after = {};  // resumes at the RemoveProgress::after of an earlier call
   // Called on the caller's thread after each page of the scan. Return false to stop.
   std::function<bool(const RemoveProgress&)> on_progress = {};
+  AwaitHintsOptions hints = {};
+  bool strict = true;  // If false, a shortfall is no error, and only RemoveProgress::gaps tells of it.
 };
 
 // Deletes every key that begins with `prefix`, which must not be empty, and returns the last progress. A key
-// that is written meanwhile, or that only a hint holds, may survive. Repeating the call after a failure
-// deletes the rest; `after` only saves it the scan of what is done.
+// that is written meanwhile may survive. Repeating the call after a failure deletes the rest; `after` only
+// saves it the scan of what is done.
+//
+// It first waits for hints, and then reads enough owners to see every acknowledged write. After a shortfall,
+// it deletes the keys that it finds and fails with UNAVAILABLE. If `scope` is Scope::kLocal, it reads only r
+// owners in the client's site. It fails with the reason kNoSuchBucket if the bucket was dropped since the
+// call began, or since `after` was returned.
 Result<RemoveProgress> remove_prefix(Store& store, std::string_view prefix,
                                      const RemovePrefixOptions& options = {});
 

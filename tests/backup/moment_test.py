@@ -86,7 +86,7 @@ class ThreeNodes(MomentCase):
         return report
 
     def check_dumped_sum(self) -> None:
-        balances = processes.dump(self.node, "--bucket", "bank", "--moment").values()
+        balances = processes.dump(self.node, "--bucket", "bank").values()
         self.assertEqual(sum(int(value) for value, in balances), TOTAL)
 
     def test_backups_and_dumps_under_transfers_have_the_right_sum_also_with_a_dead_node(self) -> None:
@@ -128,7 +128,7 @@ class ThreeNodes(MomentCase):
 
         self.check(self.finish(process), as_state({**PAIRS, **CHANGES}))
         self.assertEqual(self.moments(), [False, True])
-        self.assertRegex(ctl(self.cluster.live()[0], "--bucket", "fast", "dump", "--moment").stderr,
+        self.assertRegex(ctl(self.cluster.live()[0], "--bucket", "fast", "dump", "--moment", code=FAILED).stderr,
                          rb"(?s)missed the moment.*read from 2 owners")
 
     def test_a_disk_that_fills_loses_its_pin_and_the_others_keep_the_moment(self) -> None:
@@ -256,6 +256,22 @@ class OneNode(MomentCase):
             self.assertRegex(self.finish(process, FAILED)["error"], "cut|moment")
         self.assertEqual(list(self.backups.glob("2*")), [])
 
+    def test_a_dump_of_a_consistent_bucket_goes_on_with_a_warning_after_a_lost_cut(self) -> None:
+        large = numbered(40, "x" * 100_000)
+        ctl(self.node, "bucket", "create", "large", "--conflict", "consistent")
+        fill(self.node, large, "large")
+        dump = self.start(self.node, "--bucket", "large", "dump")
+        first_byte = dump.stdout.raw.read(1)
+        ctl(self.node, "fault", "disk-full", "n1", "on")
+        wait_for_no_pins(self.node)
+
+        out, err = dump.communicate(timeout=WAIT_S)
+
+        self.assertEqual(dump.returncode, DONE, err)
+        self.assertIn(b"warning: this dump is not of one moment", err)
+        self.assertEqual(len(out.splitlines()), len(large))
+        self.assertEqual(processes.parse_dump(first_byte + out).keys(), large.keys())
+
     def test_a_dead_kvctl_stops_no_writes_and_require_starts_anew_once_it_has_a_cut(self) -> None:
         process = self.start_slowly(self.node)
         process.kill()
@@ -295,11 +311,13 @@ class OneNode(MomentCase):
 class Roles(MomentCase):
     def test_a_moment_needs_the_right_to_read_all_buckets(self) -> None:
         node = self.enterContext(Cluster(1, flags=("--replicas", "1"), spare=0, tls=True))["n1"]
-        ctl(node, "token", "create", "one", "--role", "read", "--out", self.scratch / "one")
+        ctl(node, "bucket", "create", "bank", "--conflict", "consistent")
+        ctl(node, "token", "create", "one", "--role", "read", "--role", "read:bank", "--out", self.scratch / "one")
         node.credentials = self.scratch / "one"
         backup = ("--bucket", "", "backup", "create", self.backups)
 
         self.assertIn(b"read:*", ctl(node, "dump", "--moment", code=FORBIDDEN).stderr)
+        self.assertRegex(ctl(node, "--bucket", "bank", "dump").stderr, rb"warning: .*not of one moment.*read:\*")
         self.assertIn(b"read:*", ctl(node, *backup, "--moment", "require", code=FAILED).stderr)
         self.assertRegex(ctl(node, *backup).stderr, rb"warning: this backup is not of one moment: .*read:\*")
         self.assertEqual(self.moments(), [False])

@@ -355,6 +355,17 @@ class FromScript(ImportCase):
         cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
         self.load_script({}, *EXACT, code=FAILED, says=["can't see all keys that it must delete"])
 
+    def test_exact_mode_fails_beside_hints_that_counted(self):
+        cluster = self.enterContext(Cluster(nodes=4, spare=0))
+        self.node = cluster["n1"]
+        wait_joined(self.node)
+        self.kvctl("bucket", "create", self.bucket)
+        cluster["n4"].end()
+        cluster.wait_for({"n1": "up", "n2": "up", "n3": "up", "n4": "down"})
+        for number in range(20):
+            self.kvctl("put", f"k{number}", "v", "--w", "3")
+        self.load_script({}, *EXACT, code=FAILED, says=["1 stored", "counted towards W"])
+
     def test_a_field_that_expires_during_the_read_is_not_kept(self):
         self.load_script({"TYPE a": [b"+hash"], "HLEN a": [b":2"], "MEMORY USAGE": [b":100"],
                           "HGETALL a": [b"*4\r\n+f\r\n+1\r\n+g\r\n+2", b"*2\r\n+f\r\n+1"],

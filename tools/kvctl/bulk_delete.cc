@@ -3,7 +3,6 @@
 #include <iostream>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -27,7 +26,6 @@ constexpr size_t kKeysPerBatch = 1024;
 Result<RemoveOptions> remove_options(Session& session, const WriteFlags& flags) {
   const Result<PutOptions> options = session.write_options(flags);
   if (!options.ok()) return options.status();
-  if (Status status = check_bucket(session); !status.ok()) return status;
   return RemoveOptions{options->bucket,  options->w,       options->durability,
                        options->primary, options->timeout, options->scope};
 }
@@ -51,41 +49,16 @@ int count_matches(Session& session, const DeletePrefixVerb& verb) {
   return kConditionNotMet;
 }
 
-// remove_prefix() repeats its deletes, but ends at the first scan that fails. This function resumes it. The
-// patience counts from the last finished page, so a delete that has used it up is not repeated again.
-Status remove_prefix_patiently(Store& store, const std::string& prefix, const RemoveOptions& options,
-                               RemoveProgress& done, Progress& progress) {
-  using Clock = std::chrono::steady_clock;
-  const RetryRule rule = RetryRule::for_timeout(options.timeout);
-  Clock::time_point progressed_at = Clock::now();
-  while (true) {
-    const uint64_t removed_before = done.removed;
-    const auto on_progress = [&](const RemoveProgress& now) {
-      done = {removed_before + now.removed, now.share_done, now.after};
-      progressed_at = Clock::now();
-      progress.update(counted(done.removed, "key"),
-                      now.share_done > 0 ? std::optional(now.share_done) : std::nullopt);
-      return true;
-    };
-    Status status = remove_prefix(store, prefix, {options, done.after, on_progress}).status();
-    const auto stalled_for = std::chrono::duration_cast<RetryRule::Span>(Clock::now() - progressed_at);
-    const bool is_overloaded = status.code() == StatusCode::kOverloaded;
-    const RetryRule::Span patience = is_overloaded ? rule.overload_patience : rule.patience;
-    if (!is_temporary(status) || stalled_for >= patience) return status;
-    std::this_thread::sleep_for(rule.pause_after(stalled_for));
-  }
-}
-
-int report_deleted(const Session& session, uint64_t keys) {
+void report_deleted(const Session& session, uint64_t keys) {
   if (session.target().json) line_out(R"({"deleted":)" + std::to_string(keys) + '}');
   complain("deleted " + counted(keys, "key"));
-  return kDone;
 }
 
 // It doesn't use fail(), whose advice about --op-id is for a single key.
 int report_stopped(uint64_t keys, const Status& why, const std::string& advice) {
   complain(why.to_string());
-  complain("stopped after deleting at least " + counted(keys, "key") + "; " + advice);
+  if (why.reason() != StatusReason::kNoSuchBucket)
+    complain("stopped after deleting at least " + counted(keys, "key") + "; " + advice);
   return exit_code_of(why);
 }
 
@@ -108,34 +81,52 @@ int run_delete_prefix(Session& session, const DeletePrefixVerb& verb) {
   if (!verb.yes) return count_matches(session, verb);
   const Result<RemoveOptions> options = remove_options(session, verb.write);
   if (!options.ok()) return fail(options.status());
-  if (Status status = warn_of_hints(session, "this may miss keys"); !status.ok()) return fail(status);
   Progress progress("deleted");
   RemoveProgress last{.after = verb.after};
-  const Status status = remove_prefix_patiently(session.store(), verb.prefix, *options, last, progress);
+  const auto on_progress = [&](const RemoveProgress& now) {
+    last = now;
+    // A cursor must not lead a later run past keys that this one may have missed.
+    if (!now.gaps.shortfall.empty()) last.after = verb.after;
+    progress.update(counted(now.removed, "key"),
+                    now.share_done > 0 ? std::optional(now.share_done) : std::nullopt);
+    return true;
+  };
+  const Result<RemoveProgress> done =
+      remove_prefix(session.store(), verb.prefix,
+                    {*options, verb.after, on_progress, announced_hint_wait(), /*strict=*/false});
   progress.clear();
-  if (status.ok()) return report_deleted(session, last.removed);
-  const std::string resume = last.after.empty() ? "" : " with --after " + base64(last.after);
-  return report_stopped(last.removed, status, "the same command" + resume + " deletes the rest");
+  if (!done.ok()) {
+    const std::string resume = last.after.empty() ? "" : " with --after " + base64(last.after);
+    return report_stopped(last.removed, done.status(), "the same command" + resume + " deletes the rest");
+  }
+  report_deleted(session, done->removed);
+  return end_with_gaps(done->gaps, "keys may be left, so repeat the command later", verb.strict);
 }
 
 int run_delete_list(Session& session, const DeleteListVerb& verb) {
   if (Status status = check_standard_input(); !status.ok()) return fail(status);
   const Result<RemoveOptions> options = remove_options(session, verb.write);
   if (!options.ok()) return fail(options.status());
+  const Result<BulkJob> job = begin_job(session);
+  if (!job.ok()) return fail(job.status());
   KeyReader reader(std::cin, verb.raw);
   Progress progress("deleted");
   uint64_t deleted = 0;
   while (true) {
     const Result<std::vector<std::string>> keys = next_batch(reader);
-    const Status status = keys.ok() ? remove_keys(session.store(), *keys, *options) : keys.status();
-    if (!status.ok() || keys->empty()) {
+    Status status = keys.ok() ? job->check_bucket() : keys.status();
+    if (status.ok()) status = remove_keys(session.store(), *keys, *options);
+    if (!status.ok()) {
       progress.clear();
-      return status.ok() ? report_deleted(session, deleted)
-                         : report_stopped(deleted, status, "it is safe to delete the same keys again");
+      return report_stopped(deleted, status, "it is safe to delete the same keys again");
     }
+    if (keys->empty()) break;
     deleted += keys->size();
     progress.update(counted(deleted, "key"), std::nullopt);
   }
+  progress.clear();
+  report_deleted(session, deleted);
+  return kDone;
 }
 
 }  // namespace ringkv::tools

@@ -13,6 +13,7 @@ struct DeletePrefixVerb {
   std::string after;  // decoded
   bool yes = false;
   WriteFlags write;
+  bool strict = true;
 };
 
 // The keys come from standard input.

@@ -228,10 +228,10 @@ Verb given_delete(CommandLine& line, const CLI::App& del, DeleteFlags& flags) {
                                "it is empty; to delete all keys, use kvctl bucket drop, or "
                                "kvctl scan | kvctl del --stdin");
   }
-  return {
-      &run_delete_prefix,
-      DeletePrefixVerb{as_typed(flags.prefix.prefix), flags.prefix.after, flags.prefix.yes, flags.one.write},
-      many};
+  DeletePrefixVerb asked = flags.prefix;
+  asked.prefix = as_typed(asked.prefix);
+  asked.write = flags.one.write;
+  return {&run_delete_prefix, asked, many};
 }
 
 }  // namespace
@@ -302,6 +302,8 @@ void add_delete(CommandLine& line) {
          "With --prefix: skip the part that an interrupted run has reported as done")
       ->type_name("CURSOR")
       ->needs(prefix);
+  add_strict(del, flags.prefix.strict,
+             "--prefix may have missed keys, because hints remain or too few owners answer");
   CLI::Option* input =
       del.add_flag("--stdin", flags.from_input,
                    "Delete the keys on standard input, as scan or scan -0 prints them: one a line "

@@ -1,21 +1,17 @@
 #include <algorithm>
 #include <cmath>
-#include <future>
 #include <memory>
 #include <optional>
 #include <utility>
 
-#include "ringkv/cut.h"
-#include "ringkv/token.h"
-#include "ringkv/whole_keys.h"
 #include "tools/formats/gzip.h"
 #include "tools/formats/key_writer.h"
 #include "tools/kvctl/files/dump.h"
 #include "tools/kvctl/files/dump_omissions.h"
+#include "tools/kvctl/files/dump_pages.h"
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/progress.h"
 #include "tools/kvctl/standard_output.h"
-#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -38,89 +34,6 @@ Result<std::unique_ptr<Sink>> open_dump_output(const std::string& path) {
   if (!file.ok() || !has_gzip_extension(path)) return file;
   return gzipped(*std::move(file));
 }
-
-// Reads a bucket page by page. A node of release 0.1.0 can't export keys, so it is asked to scan.
-class DumpPages {
- public:
-  DumpPages(Session& session, const DumpVerb& verb)
-      : store_(session.store()), scan_(session.scan_options()), salvages_(verb.salvage) {
-    scan_.prefix = verb.prefix;
-    scan_.values = true;
-  }
-
-  // From now on, all pages are of one moment.
-  Status take_cut() {
-    Result<std::unique_ptr<Cut>> cut = Cut::take(store_, scan_.timeout);
-    if (!cut.ok()) return cut.status().with_message("can't dump one moment: " + cut.status().message());
-    cut_ = *std::move(cut);
-    for (const SurveyedMember& member : cut_->survey().members) {
-      if (member.up && member.hints_for == 0) continue;
-      complain("warning: " + member.name + (member.up ? " was waiting for hints at" : " missed") +
-               " the moment, so this dump may lack writes unless its bucket is consistent");
-    }
-    return {};
-  }
-
-  // `after` is empty at first, and then that of the last page. The next page is fetched ahead.
-  Result<ExportPage> page_after(const std::string& after) {
-    // Before the first page there is no work to lose, so a cluster that can't be dumped is reported at once.
-    const RetryRule rule = after.empty() ? RetryRule{.tries_min = 1} : RetryRule::for_timeout(scan_.timeout);
-    if (!scans_) {
-      Result<ExportPage> page = with_retries(rule, [&] {
-        if (!next_page_.valid()) ask_for_page(after);
-        return next_page_.get();
-      });
-      if (page.ok() && !page->after.empty()) ask_for_page(page->after);
-      if (page.ok() && degraded_.empty()) degraded_ = page->degraded;
-      // The scan repeats any other INVALID_ARGUMENT, such as that for a missing bucket.
-      if (page.status().code() != StatusCode::kInvalidArgument || !after.empty() || cut_) return page;
-      scans_ = true;
-    }
-    scan_.after = after;
-    Result<ScanPage> scanned = with_retries(rule, [this] { return store_.scan(scan_); });
-    if (!scanned.ok()) return scanned.status();
-    ExportPage page;
-    page.after = scanned->after;
-    // Such a node has no ordered buckets, so the tokens need no separator.
-    for (ScanEntry& entry : scanned->entries) {
-      const uint64_t token = token_of_key(entry.key, scan_.bucket);
-      page.keys.push_back({token, "", whole_key_from(std::move(entry))});
-    }
-    return page;
-  }
-
-  bool lacks_expiry() const { return scans_; }
-  // Why the first degraded page was degraded. It is empty if none was.
-  const std::string& degraded() const { return degraded_; }
-
- private:
-  void ask_for_page(const std::string& after) {
-    const auto answer = std::make_shared<std::promise<Result<ExportPage>>>();
-    next_page_ = answer->get_future();
-    WholeKeys(store_).export_page({.bucket = scan_.bucket,
-                                   .prefix = scan_.prefix,
-                                   .after = after,
-                                   .timeout = scan_.timeout,
-                                   .allow_ordered = true,
-                                   .cut = cut_ ? cut_->id() : CutId(),
-                                   .salvage = salvages_},
-                                  [answer](Result<ExportPage> page) { answer->set_value(std::move(page)); });
-  }
-
-  static WholeKey whole_key_from(ScanEntry entry) {
-    WholeKey whole{.key = std::move(entry.key), .type = entry.type, .entries = std::move(entry.entries)};
-    for (std::string& value : entry.values) whole.siblings.push_back({std::move(value)});
-    return whole;
-  }
-
-  Store& store_;
-  ScanOptions scan_;
-  const bool salvages_;
-  std::unique_ptr<Cut> cut_;
-  std::future<Result<ExportPage>> next_page_;
-  std::string degraded_;
-  bool scans_ = false;
-};
 
 // A get shows equal siblings as one value, which lasts as long as any of them. A dump does the same.
 void merge_equal_siblings(std::vector<Sibling>& siblings) {
@@ -158,6 +71,7 @@ Status write_all_keys(DumpPages& pages, KeyWriter& writer, Progress& progress) {
     progress.update(progress.summary({writer.keys(), writer.bytes()}), share_done);
     after = page->after;
   } while (!after.empty());
+  if (Status status = pages.finish(); !status.ok()) return status;
   return writer.finish();
 }
 
@@ -176,16 +90,15 @@ int run_dump(Session& session, const DumpVerb& verb) {
     complain(
         "warning: with --r 1, this dump may lack acknowledged writes, hold deleted keys, and show a part of "
         "an atomic write");
-  } else if (!verb.moment) {
-    if (Status status = warn_of_hints(session, "this dump may lack puts and deletes"); !status.ok())
-      return fail(status);
   }
+  const Result<BulkJob> job = begin_job(session);
+  if (!job.ok()) return fail(job.status());
   const Result<std::vector<BucketInfo>> buckets = visible_buckets(session);
   if (!buckets.ok()) return fail(buckets.status());
   const Result<std::unique_ptr<Sink>> out = open_dump_output(verb.out);
   if (!out.ok()) return fail(out.status());
-  DumpPages pages(session, verb);
-  if (Status status = verb.moment ? pages.take_cut() : Status(); !status.ok()) return fail(status);
+  DumpPages pages(session.store(), *job, verb);
+  if (Status status = pages.begin(); !status.ok()) return fail(status);
   KeyWriter writer(**out, verb.write);
   Progress progress("dumped");
   if (bucket_has_ttl(session)) writer.mark_permanent_keys();
@@ -197,9 +110,7 @@ int run_dump(Session& session, const DumpVerb& verb) {
   for (const std::string& warning : writer.warnings()) complain("warning: " + warning);
   for (const std::string& omission : dump_omissions(*buckets, session.target().bucket))
     complain("warning: " + omission);
-  if (!pages.degraded().empty()) complain("warning: this dump may lack writes: " + pages.degraded());
-  if (pages.lacks_expiry()) complain("note: the node runs release 0.1.0, so this dump has no expiry times");
-  return kDone;
+  return end_with_gaps(pages.gaps(), "this dump may lack acknowledged puts and deletes", verb.strict);
 }
 
 }  // namespace ringkv::tools

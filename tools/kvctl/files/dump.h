@@ -1,6 +1,7 @@
 // kvctl dump.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "tools/formats/options.h"
@@ -8,12 +9,19 @@
 
 namespace ringkv::tools {
 
+enum class DumpMoment : uint8_t {
+  kIfConsistent,  // A consistent bucket is read at one moment, or else with a warning.
+  kRequire,
+  kOff,
+};
+
 struct DumpVerb {
   std::string out;  // empty: standard output
   std::string prefix;
   WriteOptions write;
-  bool moment = false;
+  DumpMoment moment = DumpMoment::kIfConsistent;
   bool salvage = false;
+  bool strict = true;
 };
 
 int run_dump(Session& session, const DumpVerb& verb);

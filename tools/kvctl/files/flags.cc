@@ -218,9 +218,17 @@ void add_dump(CommandLine& line) {
   dump.add_flag(
       "--drop-expiry", asked.write.drop_expiry,
       "In formats other than jsonl and json, write keys without their expiry times instead of failing");
-  dump.add_flag("--moment", asked.moment,
-                "Export the keys as they were at one moment, or fail. This pauses all writes for about one "
-                "round trip, and needs the role read:*");
+  CLI::Option* moment = dump.add_flag_callback(
+      "--moment", [&asked] { asked.moment = DumpMoment::kRequire; },
+      "Export the keys as they were at one moment, or fail. This pauses all writes for about one "
+      "round trip, and needs the role read:*. By default, dump tries this for a consistent bucket, and warns "
+      "if it can't");
+  dump.add_flag_callback(
+          "--no-moment", [&asked] { asked.moment = DumpMoment::kOff; },
+          "Pause no writes, even for a consistent bucket. The dump may hold a part of an atomic write")
+      ->excludes(moment);
+  add_strict(dump, asked.strict,
+             "the dump may lack acknowledged writes, because hints remain or too few owners answer");
   const auto salvage = [&](const std::string& copies) {
     if (copies != "1") throw CLI::ValidationError("--r", "dump takes only 1, or else uses the bucket's r");
     asked.salvage = true;
@@ -232,7 +240,7 @@ void add_dump(CommandLine& line) {
       ->type_name("1");
   line.when_given(dump, [&]() -> Verb {
     (void)line.words(dump);
-    if (asked.salvage && asked.moment)
+    if (asked.salvage && asked.moment == DumpMoment::kRequire)
       throw CLI::ValidationError("--r", "a moment needs a majority of the owners");
     if (dump.count("--out") > 0 && asked.out.empty()) throw CLI::ValidationError("--out", "it is empty");
     asked.out = asked.out == "-" ? "" : valid_flag("--out", expand_home(asked.out));

@@ -12,7 +12,6 @@
 #include "tools/kvctl/files/loader.h"
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/standard_output.h"
-#include "util/request_retry.h"
 
 namespace ringkv::tools {
 namespace {
@@ -21,11 +20,13 @@ Status stopped_at_bad_row() { return invalid_argument("--stop-on-error ends the 
 
 class Load {
  public:
-  Load(Session& session, const LoadVerb& verb, LoadInput& input, std::set<uint64_t> members)
+  Load(Session& session, const LoadVerb& verb, LoadInput& input, const BulkJob& job,
+       std::set<uint64_t> members)
       : verb_(verb),
+        job_(job),
         input_(input),
         keeps_progress_(verb.file != "-"),
-        kept_(verb.file, session.target().bucket, std::move(members)),
+        kept_(verb.file, job.bucket(), std::move(members)),
         loader_(
             session.store(), session.put_options(), LoaderLimits::for_timeout(session.target().timeout),
             [this](const Position& position, const std::string& text, const Status& why) {
@@ -43,6 +44,7 @@ class Load {
     // The cluster's failure goes first, because its exit code says whether something may have been written.
     if (!finished.ok()) status = finished;
     if (status.ok() && stop_row_ != 0) status = stopped_at_bad_row();
+    if (status.ok()) status = job_.check_bucket();
     keep();
     return status.ok() ? end() : end_early(status);
   }
@@ -84,11 +86,19 @@ class Load {
       if (!read.ok()) return read.status();
       std::optional<FileRow>& row = *read;
       if (!row) break;
+      const bool is_due = std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1);
+      if (Status status = is_due ? stop_if_dropped() : Status(); !status.ok()) return status;
       if (Status status = take(*std::move(row)); !status.ok()) return status;
       input_.show_progress();
-      if (std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1)) keep();
+      if (is_due) keep();
     }
     return {};
+  }
+
+  // This only stops the load early. The check at the end decides, so this one may fail for other reasons.
+  Status stop_if_dropped() const {
+    const Status status = job_.check_bucket_once();
+    return status.reason() == StatusReason::kNoSuchBucket ? status : Status();
   }
 
   // The loader repeats a row, or notices its failure, only during a call. The next row of a quiet pipe may be
@@ -145,7 +155,9 @@ class Load {
   }
 
   int end_early(const Status& status) {
-    if (input_.position().row > 0) {
+    if (status.reason() == StatusReason::kNoSuchBucket) {
+      input_.say("the rows that went into the dropped bucket are lost, so the load must begin again");
+    } else if (input_.position().row > 0) {
       if (const Status reported = report(); !reported.ok()) input_.say(reported.to_string());
       input_.say("stopped after " + counted(loader_.stored(), "stored key") + "; all " +
                  (done_.row > done_.line ? "rows up to " + std::to_string(done_.row)
@@ -157,6 +169,7 @@ class Load {
   }
 
   const LoadVerb& verb_;
+  const BulkJob& job_;
   LoadInput& input_;
   bool keeps_progress_;
   ProgressFile kept_;
@@ -232,16 +245,15 @@ int run_dry_load(const Target& target, const LoadVerb& verb) {
 }
 
 int run_load(Session& session, const LoadVerb& verb) {
-  // Or every line would be refused, and count as done.
-  if (const Status status = check_bucket(session); !status.ok()) return fail(status);
+  const Result<BulkJob> job = begin_job(session);
+  if (!job.ok()) return fail(job.status());
+  const SurveyedClock clock(job->survey());
   const Result<RingOutline> ring = ring_outline(session.store(), session.target().timeout);
   if (!ring.ok()) return fail(ring.status());
-  const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock_of_cluster(session));
+  const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock);
   if (!input.ok()) return fail(input.status());
-  // Any other error comes from a release that has neither surveys nor indexes.
-  if (const Status checks = check_indexes(session, **input); is_temporary(checks))
-    (*input)->say(unchecked_note(checks));
-  return Load(session, verb, **input, {ring->member_ids.begin(), ring->member_ids.end()}).run();
+  (*input)->check_indexes_of(job->bucket().settings);
+  return Load(session, verb, **input, *job, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }
 
 }  // namespace ringkv::tools

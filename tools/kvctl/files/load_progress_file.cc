@@ -15,20 +15,26 @@ Result<LoadProgress> ProgressFile::read() const {
   std::string bucket;
   if (!(in >> progress.line >> progress.checksum >> std::quoted(bucket, '\'') >> progress.refused))
     return unfit("is not a valid progress file");
-  if (bucket != bucket_)
-    return unfit("belongs to a load " + (bucket.empty() ? "without --bucket" : "with --bucket " + bucket));
-  for (uint64_t member = 0; in >> member;) {
-    if (members_.contains(member)) return progress;
-  }
-  return unfit("belongs to a load into another cluster");
+  if (const std::string name = bucket.substr(0, bucket.find('#')); name != bucket_)
+    return unfit("belongs to a load " + (name.empty() ? "without --bucket" : "with --bucket " + name));
+  bool is_same_cluster = false;
+  for (uint64_t member = 0; in >> member;) is_same_cluster |= members_.contains(member);
+  if (!is_same_cluster) return unfit("belongs to a load into another cluster");
+  if (bucket != bucket_with_generation())
+    return unfit("belongs to a load into an earlier bucket " + bucket_ + ", which was dropped");
+  return progress;
+}
+
+std::string ProgressFile::bucket_with_generation() const {
+  return generation_ == 0 ? bucket_ : bucket_ + '#' + std::to_string(generation_);
 }
 
 bool ProgressFile::write(const LoadProgress& progress) {
   if (progress == written_) return true;
   const std::string draft = path_ + ".new";
   std::ofstream out = private_stream(draft);
-  out << progress.line << ' ' << progress.checksum << ' ' << std::quoted(bucket_, '\'') << ' '
-      << progress.refused;
+  out << progress.line << ' ' << progress.checksum << ' ' << std::quoted(bucket_with_generation(), '\'')
+      << ' ' << progress.refused;
   for (const uint64_t member : members_) out << ' ' << member;
   out << '\n';
   out.close();

@@ -1,6 +1,6 @@
-// FILE.progress says how far an unfinished load has come: "LINE CHECKSUM 'BUCKET' REFUSED MEMBER…". The ids
-// of the members identify the cluster. The file is replaced in one piece, so a crash leaves the old or the
-// new one.
+// FILE.progress says how far an unfinished load has come: "LINE CHECKSUM 'BUCKET' REFUSED MEMBER…". BUCKET is
+// the name, followed by #GENERATION unless that is 0. The ids of the members identify the cluster. The file
+// is replaced in one piece, so a crash leaves the old or the new one.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "ringkv/admin_reports.h"
 #include "ringkv/status.h"
 
 namespace ringkv::tools {
@@ -24,8 +25,11 @@ struct LoadProgress {
 
 class ProgressFile {
  public:
-  ProgressFile(const std::string& file, std::string bucket, std::set<uint64_t> members)
-      : path_(file + ".progress"), bucket_(std::move(bucket)), members_(std::move(members)) {}
+  ProgressFile(const std::string& file, const SurveyedBucket& bucket, std::set<uint64_t> members)
+      : path_(file + ".progress"),
+        bucket_(bucket.settings.name),
+        generation_(bucket.generation),
+        members_(std::move(members)) {}
 
   // Without a file, the progress is zero.
   Result<LoadProgress> read() const;
@@ -39,8 +43,11 @@ class ProgressFile {
   Status unfit(const std::string& why) const;
 
  private:
+  std::string bucket_with_generation() const;
+
   const std::string path_;
   const std::string bucket_;
+  const uint64_t generation_;
   const std::set<uint64_t> members_;
   std::optional<LoadProgress> written_;
 };

@@ -16,7 +16,8 @@ constexpr int kRepetitionsMax = 3;  // of a put with an unknown outcome, under i
 
 // The entry itself is at fault: no other try and no other node will take it.
 bool is_refusal(const Status& status) {
-  if (status.reason() == StatusReason::kBucketFull) return false;
+  if (status.reason() == StatusReason::kBucketFull || status.reason() == StatusReason::kNoSuchBucket)
+    return false;
   return status.code() == StatusCode::kInvalidArgument || status.code() == StatusCode::kTooLarge ||
          status.code() == StatusCode::kTooManySiblings;
 }
@@ -30,7 +31,7 @@ Status refusal_of(const LoadEntry& entry, size_t values_stored, const Status& wh
 Status failure_of(uint64_t line, const std::string& key, const Status& last, bool may_be_stored) {
   const std::string where = (line == 0 ? "key " + display_key(key) : "line " + std::to_string(line)) + ": ";
   if (!may_be_stored || last.code() == StatusCode::kUnknownOutcome)
-    return {last.code(), where + last.message()};
+    return Status(last.code(), where + last.message()).with_reason(last.reason());
   return unknown_outcome(where + "an earlier try may have been stored; the last one: " + last.message());
 }
 

@@ -67,13 +67,14 @@ bool deletes_keys(RedisLoadMode mode) { return mode == RedisLoadMode::kCopyExact
 
 class RedisLoad {
  public:
-  // The session is needed only if the mode reads the bucket.
-  RedisLoad(const LoadRedisVerb& verb, std::vector<RedisServer> servers, Session* session)
+  // The session and the job are needed only if the mode reads the bucket.
+  RedisLoad(const LoadRedisVerb& verb, std::vector<RedisServer> servers, Session* session, const BulkJob* job)
       : verb_(verb),
         mode_(mode_of_load(verb)),
         servers_(std::move(servers)),
         session_(session),
-        clock_(reads_bucket(mode_) ? clock_of_cluster(*session) : SurveyedClock()),
+        job_(job),
+        clock_(reads_bucket(mode_) ? SurveyedClock(job->survey()) : SurveyedClock()),
         report_(verb) {
     for (const RedisServer& server : servers_) keys_expected_ += server.keys;
     if (!writes_keys(mode_)) return;
@@ -87,13 +88,18 @@ class RedisLoad {
 
   int run() {
     Status status = report_.flush();
+    if (status.ok() && finds_surplus_keys(mode_)) status = await_hints();
     if (status.ok() && reads_bucket(mode_)) status = note_stored_keys();
     if (!status.ok()) return fail(status);
     for (size_t i = 0; i < servers_.size() && status.ok(); ++i) status = copy(servers_[i]);
     // The cluster's failure goes first, because its exit code says whether something may have been written.
     if (const Status finished = finish_writes(); !finished.ok()) status = finished;
     if (status.ok()) status = conclude();
+    if (status.ok() && reads_bucket(mode_)) status = job_->check_bucket();
     if (status.ok()) status = report_.flush();
+    if (status.ok() && !gaps_.shortfall.empty())
+      status =
+          unavailable("keys that the source lacks may be left, so repeat the load later: " + gaps_.shortfall);
     if (status.ok() && !writes_keys(mode_)) report_.print_assessment(usage_);
     report_.print_summary(status.ok());
     if (status.ok()) return report_.counts.refused == 0 ? kDone : kWrongUse;
@@ -102,15 +108,20 @@ class RedisLoad {
   }
 
  private:
+  Status await_hints() {
+    Result<ReadGaps> gaps = job_->await_hints(announced_hint_wait());
+    if (!gaps.ok()) return gaps.status();
+    gaps_ = *std::move(gaps);
+    for (const std::string& warning : gaps_.warnings) report_.say("warning: " + warning);
+    return {};
+  }
+
   // `visit` returns false to end the walk early.
   Status walk_bucket(const std::string& phase, bool values,
                      const std::function<Result<bool>(const ExportPage&)>& visit) {
-    ExportOptions options{.bucket = session_->target().bucket,
-                          .prefix = verb_.key_prefix,
-                          .values = values,
-                          .all_acknowledged = true,
-                          .timeout = session_->target().timeout,
-                          .allow_ordered = true};
+    ExportOptions options = job_->export_options();
+    options.prefix = verb_.key_prefix;
+    options.values = values;
     uint64_t keys = 0;
     do {
       const Result<ExportPage> page = with_retries(RetryRule::for_timeout(options.timeout), [&] {
@@ -219,7 +230,7 @@ class RedisLoad {
         absent_keys(connections, std::move(keys), verb_.key_prefix.size());
     if (!absent.ok()) return absent.status();
     const RemoveOptions options{.bucket = session_->target().bucket, .timeout = session_->target().timeout};
-    Status status = deletes_keys(mode_) ? remove_keys(session_->store(), *absent, options) : Status();
+    Status status = deletes_keys(mode_) ? job_->remove_exported(*absent, options) : Status();
     if (status.ok()) report_.counts.deleted += absent->size();
     return status;
   }
@@ -228,11 +239,13 @@ class RedisLoad {
   const RedisLoadMode mode_;
   const std::vector<RedisServer> servers_;
   Session* const session_;
+  const BulkJob* const job_;
   const SurveyedClock clock_;
   uint64_t keys_expected_ = 0;
   RedisReport report_;
   CommandUsage usage_;
   StoredKeys stored_;
+  ReadGaps gaps_;
   std::optional<Loader> loader_;
 };
 
@@ -249,13 +262,12 @@ int run_load_redis(const Target& target, const LoadRedisVerb& verb) {
   std::signal(SIGPIPE, SIG_IGN);
   Result<std::vector<RedisServer>> servers = find_servers(verb.source);
   if (!servers.ok()) return fail(servers.status());
-  if (!reads_bucket(mode)) return RedisLoad(verb, *std::move(servers), nullptr).run();
+  if (!reads_bucket(mode)) return RedisLoad(verb, *std::move(servers), nullptr, nullptr).run();
   Result<Session> session = Session::open(target, /*routed=*/true);
-  Status status = session.ok() ? check_bucket(*session) : session.status();
-  if (status.ok() && finds_surplus_keys(mode))
-    status = warn_of_hints(*session, "the load can't see or delete keys");
-  if (!status.ok()) return fail(status);
-  return RedisLoad(verb, *std::move(servers), &*session).run();
+  if (!session.ok()) return fail(session.status());
+  const Result<BulkJob> job = begin_job(*session);
+  if (!job.ok()) return fail(job.status());
+  return RedisLoad(verb, *std::move(servers), &*session, &*job).run();
 }
 
 }  // namespace ringkv::tools

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/requests/admin_requests.h"
 #include "base/requests/client_message.h"
 #include "ringkv/bulk_remove.h"
 #include "ringkv/split_key.h"
@@ -26,6 +27,7 @@ class ScopeCountingStore final : public Store {
 
  private:
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
+    if (holds_body<ClientSurvey>(request.body)) return done({.body = Survey{.buckets = {SurveyedBucket()}}});
     if (const auto* scan = std::get_if<ClientScan>(&request.body)) {
       scopes_.push_back(scan->scope.scope);
       return done({.body = ScanPage{{{.key = "k"}}, ""}});
