@@ -75,11 +75,12 @@ size_t RespConnection::on_bytes(std::string_view available) {
     notice_hang_up();
     return 0;
   }
+  const Time now = node().clock.now();
+  if (now >= last_served_at_ + HangUpWatch::kPatience) standstill_until_ = now;
   drop_abandoned_input();
   const size_t fresh = available.size() - served_bytes_ - waiting_bytes_;
   const size_t used = serve(available.substr(served_bytes_));
-  const Time now = node().clock.now();
-  if (used > 0) last_served_at_ = now;
+  if (used > 0) last_served_at_ = node().clock.now();
   progress_.on_received(used);
   session_.port.totals.input_bytes += used;
   served_bytes_ += used;
@@ -91,17 +92,18 @@ size_t RespConnection::on_bytes(std::string_view available) {
   }
   arrivals_.remove(used);
   if (const size_t left = std::min(fresh, waiting_bytes_); left > 0)
-    arrivals_.add(left, node().transport.arrival_of(session_.id, left - 1, now));
+    arrivals_.add(left, node().transport.arrival_of(session_.id, left - 1, node().clock.now()));
   has_paused_reading_ = waiting_bytes_ > 0 && must_pause_reading();
   if (has_paused_reading_) node().transport.pause_reading(session_.id);
   return served_bytes_ < waiting_bytes_ / 16 ? 0 : std::exchange(served_bytes_, 0);
 }
 
-// The commands that wait are not parsed yet, so each of them counts as a write.
+// The commands that wait are not parsed yet, so each of them counts as a write. Their wait counts only if it
+// has included a standstill, because a long pipeline also waits behind itself.
 void RespConnection::drop_abandoned_input() {
   const std::optional<Time> oldest = arrivals_.oldest();
   if (!oldest || state_ != State::kOpen) return;
-  hang_up_.on_write(*oldest);
+  if (*oldest + HangUpWatch::kPatience <= standstill_until_) hang_up_.on_write(*oldest);
   if (hang_up_.has_given_up()) drop_commands("the client closed its connection while its commands waited");
 }
 

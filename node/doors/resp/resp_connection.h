@@ -120,6 +120,7 @@ class RespConnection {
   size_t input_bytes_ = 0;         // all input that isn't part of a run, as counted in RespMemory
   InputArrivals arrivals_;         // of the commands that wait in the transport
   Time last_served_at_;            // when input was last processed
+  Time standstill_until_;          // the end of the last long time in which no input was processed
   bool has_left_at_once_ = false;  // The client has hung up right behind its last command.
 
   Time log_in_by_;

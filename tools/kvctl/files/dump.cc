@@ -75,14 +75,6 @@ Status write_all_keys(DumpPages& pages, KeyWriter& writer, Progress& progress) {
   return writer.finish();
 }
 
-bool bucket_has_ttl(Session& session) {
-  const Result<Survey> survey = survey_of_bucket(session);
-  return survey.ok() &&
-         std::any_of(survey->buckets.begin(), survey->buckets.end(), [&](const SurveyedBucket& one) {
-           return one.settings.name == session.target().bucket && one.settings.ttl_ms != 0;
-         });
-}
-
 }  // namespace
 
 int run_dump(Session& session, const DumpVerb& verb) {
@@ -101,7 +93,7 @@ int run_dump(Session& session, const DumpVerb& verb) {
   if (Status status = pages.begin(); !status.ok()) return fail(status);
   KeyWriter writer(**out, verb.write);
   Progress progress("dumped");
-  if (bucket_has_ttl(session)) writer.mark_permanent_keys();
+  if (job->bucket().settings.ttl_ms != 0) writer.mark_permanent_keys();
   const Status status = write_all_keys(pages, writer, progress);
   flush_out();
   progress.clear();

@@ -217,7 +217,7 @@ Status check_indexes(Session& session, LoadInput& input) {
   const Result<Survey> survey = survey_of_bucket(session);
   if (!survey.ok()) return survey.status();
   for (const SurveyedBucket& bucket : survey->buckets) {
-    if (bucket.settings.name == session.target().bucket) input.check_indexes_of(bucket.settings);
+    if (bucket.settings.name == session.target().bucket) input.set_bucket(bucket.settings);
   }
   return {};
 }
@@ -252,7 +252,7 @@ int run_load(Session& session, const LoadVerb& verb) {
   if (!ring.ok()) return fail(ring.status());
   const Result<std::unique_ptr<LoadInput>> input = LoadInput::open(verb, clock);
   if (!input.ok()) return fail(input.status());
-  (*input)->check_indexes_of(job->bucket().settings);
+  (*input)->set_bucket(job->bucket().settings);
   return Load(session, verb, **input, *job, {ring->member_ids.begin(), ring->member_ids.end()}).run();
 }
 

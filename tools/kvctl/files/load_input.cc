@@ -90,7 +90,7 @@ LoadInput::LoadInput(const LoadVerb& verb, FileSource& file, OpenedRows rows, co
       progress_(verb.dry_run ? "checked" : "loaded", file.size()),
       position_{.checksum = checksum_of_flags(verb)} {}
 
-void LoadInput::check_indexes_of(const BucketInfo& bucket) {
+void LoadInput::set_bucket(const BucketInfo& bucket) {
   bucket_ = bucket;
   index_fit_.emplace(bucket, rows_.reader->description().starts_with("CSV with the delimiter ';'"));
 }

@@ -30,7 +30,7 @@ class LoadInput {
   const SurveyedClock& clock() const { return clock_; }
 
   // From now on, the rows must fit the bucket's settings, and report() warns of those that its indexes skip.
-  void check_indexes_of(const BucketInfo& bucket);
+  void set_bucket(const BucketInfo& bucket);
 
   // Returns nothing at the end. An entry is within all limits, and has no value that has expired. An entry
   // without values removes what an earlier row has stored. A row has its text only with --rejected.

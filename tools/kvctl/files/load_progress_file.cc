@@ -21,7 +21,8 @@ Result<LoadProgress> ProgressFile::read() const {
   for (uint64_t member = 0; in >> member;) is_same_cluster |= members_.contains(member);
   if (!is_same_cluster) return unfit("belongs to a load into another cluster");
   if (bucket != bucket_with_generation())
-    return unfit("belongs to a load into an earlier bucket " + bucket_ + ", which was dropped");
+    return unfit("belongs to a load into an earlier bucket " + bucket_ +
+                 ", which was dropped, or is from an earlier release and can't rule that out");
   return progress;
 }
 

@@ -162,6 +162,20 @@ TEST_F(RespDoorTest, AWriteThatHasWaitedBehindAReadIsDroppedBeforeTheEndOfTheInp
             "all after it were dropped\r\n");
 }
 
+TEST_F(RespDoorTest, APipelineThatOnlyWaitsBehindItselfIsServedAfterAHangUp) {
+  const ConnectionId id = accept();
+  send(id, "DBSIZE\r\nDBSIZE\r\nDBSIZE\r\nDBSIZE\r\nINCR a\r\n");
+  for (int served = 0; served < 4; ++served) {
+    clock_.advance(HangUpWatch::kPatience / 2);
+    if (served == 2) door_.on_bytes(id, {});
+    answer(0, {.body = ScanPage{}});
+    send(id, "");
+  }
+
+  EXPECT_EQ(asked_.size(), 1U);
+  EXPECT_FALSE(door_.hang_up_watch(id)->has_given_up());
+}
+
 TEST_F(RespDoorTest, OnlyTheCommandsThatStillWaitShowHowLongAClientHasWaited) {
   const ConnectionId id = accept();
   send(id, "DBSIZE\r\nDBSIZE\r\n");
