@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdlib>
@@ -13,6 +14,8 @@
 
 #include "base/environment/forks.h"
 #include "client/api/calls/start_thread.h"
+#include "storage/rocksdb/rocksdb_forks.h"
+#include "storage/rocksdb/rocksdb_job_pool.h"
 
 namespace ringkv {
 
@@ -30,6 +33,7 @@ using ExitEntries = std::vector<std::shared_ptr<ClosingAtExit::Entry>>;
 
 // A close can wait for a callback that in turn waits for the exiting thread.
 constexpr std::chrono::seconds kClosedAtExitWithin{25};
+constexpr std::chrono::seconds kJobsEndAtExitWithin{5};
 
 struct OpenStores {
   ForkSafeMutex mutex;
@@ -80,6 +84,10 @@ void close_open_stores() {
   const ExitEntries entries = closable_entries();
   for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry)
     (*entry)->is_abandoned = is_on_thread_of(**entry) || !close_in_time(*entry);
+  // A flush or compaction of a store that stays open would crash once RocksDB's statics are destroyed.
+  const auto is_abandoned = [](const auto& entry) { return entry->is_abandoned.load(); };
+  if (std::any_of(entries.begin(), entries.end(), is_abandoned) && !JobPool::hold_all(kJobsEndAtExitWithin))
+    skip_rocksdb_at_exit();
 }
 
 // Each caller adds the handler only once. A later one would close a store ahead of a static that owns it.

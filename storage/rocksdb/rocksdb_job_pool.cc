@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <iterator>
 
 namespace ringkv {
@@ -15,6 +16,15 @@ namespace {
 constexpr int kBackgroundNiceness = 5;
 
 thread_local bool is_thread_of_job_pool = false;
+
+std::atomic<bool> are_pools_held = false;
+std::atomic<int> running_jobs = 0;
+
+void run_unless_held(const JobPool::Job& job) {
+  ++running_jobs;
+  if (!are_pools_held) job.run(job.argument);
+  --running_jobs;
+}
 
 }  // namespace
 
@@ -33,6 +43,14 @@ void JobPool::start(const char* name, int threads) {
 }
 
 bool JobPool::has_this_thread() { return is_thread_of_job_pool; }
+
+bool JobPool::hold_all(std::chrono::milliseconds patience) {
+  are_pools_held = true;
+  const auto until = std::chrono::steady_clock::now() + patience;
+  while (running_jobs > 0 && std::chrono::steady_clock::now() < until)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  return running_jobs == 0;
+}
 
 void JobPool::add(const Job& job) {
   const std::lock_guard lock(mutex_);
@@ -65,7 +83,7 @@ void JobPool::work() {
     const Job job = jobs_.front();
     jobs_.pop_front();
     lock.unlock();
-    job.run(job.argument);
+    run_unless_held(job);
     lock.lock();
   }
 }

@@ -3,6 +3,7 @@
 // RocksDB's own ThreadPool class can't cancel a job, which a manual compaction needs in order to end quickly.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <deque>
 #include <mutex>
@@ -28,6 +29,10 @@ class JobPool {
 
   // Whether the caller runs on a thread of any pool.
   static bool has_this_thread();
+
+  // No pool of this process begins a job after this call, so only an exiting process may make it. Returns
+  // false if a job still runs after `patience`.
+  static bool hold_all(std::chrono::milliseconds patience);
 
   // Any thread may call these two.
   void add(const Job& job);

@@ -40,6 +40,11 @@ class Exit(unittest.TestCase):
             with self.subTest(program=program, kind=kind, how=how):
                 self.assertEqual(run_host(program, "exit", kind, how), (0, ""))
 
+    def test_no_compaction_outlives_an_exit_in_a_callback(self):
+        for program in STATIC, SHARED:
+            with self.subTest(program=program):
+                self.assertEqual(run_host(program, "exit", "plain", "late-jobs"), (0, "the globals were destroyed\n"))
+
 
 class Shortage(unittest.TestCase):
     """The n-th creation fails, for each n, through open, flush, compaction, close and another open."""

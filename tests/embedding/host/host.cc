@@ -4,6 +4,7 @@
 //   host short KIND WHAT N MS    runs out of `files` or `threads` at the N-th one, for MS milliseconds
 //
 // KIND is plain, memory, tls or shared.
+#include <pthread.h>
 #include <ringkv/admin.h>
 #include <ringkv/backup.h>
 #include <ringkv/client.h>
@@ -12,12 +13,15 @@
 #include <ringkv/mirror.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -25,6 +29,18 @@
 
 namespace {
 
+// It keeps the engine from its first compaction until exit() has destroyed RocksDB's statics.
+struct LateJobs {
+  ~LateJobs() {
+    if (!are_held.exchange(false)) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(300));
+    std::cout << "the globals were destroyed\n";
+  }
+
+  std::atomic<bool> are_held = false;
+};
+
+LateJobs late_jobs;
 std::unique_ptr<ringkv::Db> db;
 std::unique_ptr<ringkv::Client> client;
 std::optional<ringkv::Lock> lock;
@@ -60,10 +76,11 @@ int leave_to_exit(const std::string& kind, const std::string& how) {
   options.log = [](auto, auto, auto) {
     if (exits_in_log) std::exit(0);  // NOLINT(concurrency-mt-unsafe)
   };
+  late_jobs.are_held = how == "late-jobs";
   db = value_of(ringkv::Db::open(options));
   require(db->put("greeting", "hello", {.durability = ringkv::Durability::kBuffered}).status());
   if (how == "leak") return db.release() == nullptr;
-  if (how == "callback") {
+  if (how == "callback" || how == "late-jobs") {
     db->get("greeting", {}, [](const auto&) { std::exit(0); });  // NOLINT(concurrency-mt-unsafe)
     ::pause();
   }
@@ -131,6 +148,17 @@ int run_short(const std::string& kind, Resource resource, long n, std::chrono::m
 }
 
 }  // namespace
+
+// Each of the engine's threads calls this first. The open needs the one that flushes, which gets its name a
+// moment after its start.
+extern "C" int nice(int) noexcept {
+  std::array<char, 16> name = {};
+  while (late_jobs.are_held && std::string_view(name.data()) != "rocksdb:high") {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    ::pthread_getname_np(::pthread_self(), name.data(), name.size());
+  }
+  return 0;
+}
 
 int main(int count, char** given) {
   const std::vector<std::string> words(given + 1, given + count);
