@@ -60,7 +60,10 @@ add_subdirectory(replication)
 add_subdirectory(runtime)
 add_subdirectory(wire)
 add_subdirectory(client)
+add_subdirectory(backup)
+add_subdirectory(ports)
 add_subdirectory(node)
+add_subdirectory(c_api)
 
 include(cmake/Libraries.cmake)
 

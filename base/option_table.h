@@ -1,4 +1,4 @@
-// The one table of the options of a peer. The C setters (node/c_api/peer_options.cc), the names in messages
+// The one table of the options of a peer. The C setters (c_api/peer_options.cc), the names in messages
 // (base/option_names.cc) and the terms of a shared store (node/sharing/sharing_terms.cc) follow from it. It
 // is a macro, because each setter is an exported function.
 #pragma once

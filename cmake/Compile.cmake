@@ -25,6 +25,6 @@ ringkv_precompiled_headers(ringkv_headers)
 # Parsing these costs each unit of a module seconds.
 set(RINGKV_REPLICATION_HEADERS <base/text.h> <replication/protocol/messages.h>
   <replication/protocol/ring_view.h> <storage/record_store.h>)
-set(RINGKV_NODE_HEADERS <node/data_plane/life.h> <node/membership/cluster_member.h> <node/doors/doors.h>)
+set(RINGKV_NODE_HEADERS <node/data_plane/life.h> <node/membership/cluster_member.h> <ports/doors.h>)
 ringkv_precompiled_headers(ringkv_replication_headers ${RINGKV_REPLICATION_HEADERS})
 ringkv_precompiled_headers(ringkv_node_headers ${RINGKV_NODE_HEADERS})

@@ -11,22 +11,22 @@ if(RINGKV_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 
 # The sub-folders of these only sort their files by subject, and share their parent's small unit.
-set(RINGKV_WHOLE_FOLDERS "^(client/backup|node/doors/http|replication/coordinator|runtime|tools/kvctl)/(admin|files|format|keys|pages|reads|restore|text|tls)$")
+set(RINGKV_WHOLE_FOLDERS "^(backup|ports/http|replication/coordinator|runtime|tools/kvctl)/(admin|files|format|keys|pages|reads|restore|text|tls)$")
 
 # A source goes into the first large unit that has a matching pattern. Each target has its own units of these names.
 # Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
 set(RINGKV_LARGE_UNIT_NAMES cold io core main)
 # These files run once for each key of a load, a dump or a restore, so they are not cold.
-set(RINGKV_BULK_FILES "^(tools/kvctl/files/(loader|load_input|index_fit|dump)|client/backup/restore/(restore_writer|selection))\\.cc$")
+set(RINGKV_BULK_FILES "^(tools/kvctl/files/(loader|load_input|index_fit|dump)|backup/restore/(restore_writer|selection))\\.cc$")
 set(RINGKV_LARGE_UNIT_cold
   "^client/api/(admin|lock|mirror)/"
-  "^client/backup/([a-z_]+\\.cc$|restore/|format/manifest\\.)" # The rest of format/ handles every line of a backup.
+  "^backup/([a-z_]+\\.cc$|restore/|format/manifest\\.)" # The rest of format/ handles every line of a backup.
   "^client/api/json/json_(credentials|reports)\\."
   "^node/(monitoring|security|sharing)/"
-  "^node/c_api/(backup_calls|bucket_calls|group_calls|lock_calls|log|peer_options|security_calls|settings|site_calls)\\."
+  "^c_api/(backup_calls|bucket_calls|group_calls|lock_calls|log|peer_options|security_calls|settings|site_calls)\\."
   "^node/(admin_service|cluster_entry|cluster_health|compactions|health_check|host_security)\\."
   "^node/(closing_at_exit|db_options|ignored_options|open_ports|security_options|site_health|store_recovery)\\."
-  "^node/doors/http/(admin/|pages/|keys/group_sample_route\\.)"
+  "^ports/http/(admin/|pages/|keys/group_sample_route\\.)"
   "^replication/topology/"
   "^wire/client/(admin_codec|plan_message|wire_codec_reports)\\."
   "^tools/(common|kvctl|kvnode)/"

@@ -20,7 +20,7 @@
 #include "node/replies.h"
 #include "node/security/tls_survey.h"
 #include "node/skewed_clock.h"
-#include "node/slow/slow_log.h"
+#include "ports/slow/slow_log.h"
 
 namespace ringkv {
 

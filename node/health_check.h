@@ -17,10 +17,10 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "node/data_plane/life.h"
-#include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
 #include "node/membership/first_members.h"
 #include "node/security/tls_survey.h"
+#include "ports/doors.h"
 #include "ringkv/admin_reports.h"
 
 namespace ringkv {

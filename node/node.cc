@@ -11,12 +11,12 @@
 #include "node/bucket_declaration.h"
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
-#include "node/doors/resp/sentinel/candidates.h"
 #include "node/membership/older_forwarders.h"
 #include "node/membership/run_gate.h"
 #include "node/monitoring/serving.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
+#include "ports/redis/sentinel/candidates.h"
 
 namespace ringkv {
 namespace {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "node/data_plane/life.h"
-#include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
+#include "ports/doors.h"
 
 namespace ringkv {
 

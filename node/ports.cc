@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "base/environment/listeners.h"
-#include "node/doors/client_door.h"
-#include "node/doors/http/http_door.h"
-#include "node/doors/resp/resp_door.h"
+#include "ports/http/http_door.h"
+#include "ports/native/client_door.h"
+#include "ports/redis/resp_door.h"
 
 namespace ringkv {
 

@@ -16,13 +16,13 @@
 #include "base/time.h"
 #include "node/connection_router.h"
 #include "node/data_plane/environment.h"
-#include "node/doors/door_ticker.h"
-#include "node/doors/doors.h"
-#include "node/doors/resp/resp_settings.h"
 #include "node/peer/peer_door.h"
 #include "node/peer/peer_faults.h"
 #include "node/peer/peer_guard.h"
 #include "node/peer/peer_links.h"
+#include "ports/door_ticker.h"
+#include "ports/doors.h"
+#include "ports/redis/resp_settings.h"
 #include "ringkv/status.h"
 
 namespace ringkv {

@@ -7,7 +7,7 @@
 
 #include "base/requests/client_message.h"
 #include "node/data_plane/life.h"
-#include "node/doors/doors.h"
+#include "ports/doors.h"
 
 namespace ringkv {
 

@@ -18,7 +18,7 @@
 #include "client/api/calls/key_order.h"
 #include "client/api/calls/operation_ids.h"
 #include "client/api/calls/seen_contexts.h"
-#include "node/doors/request_service.h"
+#include "ports/request_service.h"
 
 namespace ringkv {
 

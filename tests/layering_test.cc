@@ -30,8 +30,8 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"wire/resp", {"base"}},
     {"wire/peer", {"wire/client", "gossip", "replication/protocol"}},
     {"client/api", {"storage/typed"}},
-    {"client/backup", {"client/api"}},
-    {"client/bulk", {"client/backup"}},
+    {"backup", {"client/api"}},
+    {"client/bulk", {"backup"}},
     {"client", {"client/api", "wire/client", "runtime", "replication/ring"}},
     {"storage/record", {"base"}},
     {"storage/engine", {"storage/record"}},
@@ -58,23 +58,25 @@ const std::map<std::string, std::set<std::string>> kArrows = {
     {"node/data_plane",
      {"replication/consistent", "replication/cuts", "replication/tasks", "replication/watch", "wire/peer"}},
     {"node/membership", {"node/data_plane", "node/peer", "replication/topology"}},
-    {"node/slow", {"base"}},
-    {"node/admission", {"node/slow", "replication/coordinator"}},
-    {"node/doors", {"wire/client", "client/api", "node/slow"}},
-    {"node/doors/http", {"node/doors", "wire/http"}},
-    {"node/doors/resp", {"node/doors", "wire/resp"}},
-    {"node/c_api", {"base"}},
-    {"node/monitoring", {"node/doors/http", "node/membership"}},
-    {"node/security", {"node/doors", "node/membership"}},
+    {"ports/slow", {"base"}},
+    {"node/admission", {"ports/slow", "replication/coordinator"}},
+    {"ports", {"wire/client", "client/api", "ports/slow"}},
+    {"ports/native", {"ports"}},
+    {"ports/http", {"ports", "wire/http"}},
+    {"ports/redis", {"ports", "wire/resp"}},
+    {"c_api", {"base"}},
+    {"node/monitoring", {"ports/http", "node/membership"}},
+    {"node/security", {"ports", "node/membership"}},
     {"node",
-     {"node/admission", "node/doors/resp", "node/monitoring", "node/security", "client", "storage/rocksdb"}},
+     {"node/admission", "ports/native", "ports/redis", "node/monitoring", "node/security", "client",
+      "storage/rocksdb"}},
     {"tools/simulation/world", {"base"}},
     {"tools/simulation/history", {"tools/simulation/world", "node", "client"}},
     {"tools/simulation/checkers", {"tools/simulation/history"}},
     {"tools/simulation/machines", {"tools/simulation/checkers"}},
     {"tools/simulation/nemesis", {"tools/simulation/machines"}},
     {"tools/simulation/workload", {"tools/simulation/machines"}},
-    {"tools/simulation/consistent", {"tools/simulation/machines", "client/backup"}},
+    {"tools/simulation/consistent", {"tools/simulation/machines", "backup"}},
     {"tools/simulation/indexes", {"tools/simulation/consistent"}},
     {"tools/simulation/sites", {"tools/simulation/nemesis"}},
     {"tools/simulation",
@@ -111,11 +113,11 @@ const std::vector<Library> kLibraries = {
      std::regex("wire/(client/wire|peer/peer)_codec.*\\.cc")},
     {"spdlog", std::regex("(spdlog|fmt)/.*"), std::regex("runtime/spdlog_log\\.cc")},
     {"Lua", std::regex("(lua[-.0-9]*/)?(lua|lauxlib|lualib|luaconf)\\.h(pp)?"),
-     std::regex("node/doors/resp/scripts/lua_[a-z_0-9]*\\.(cc|h)")},
+     std::regex("ports/redis/scripts/lua_[a-z_0-9]*\\.(cc|h)")},
     {"CLI11", std::regex("CLI/.*"), std::regex("tools/.*")},
     {"toml++", std::regex("toml\\+\\+/.*"), std::regex("tools/.*|node/config.*")},
     {"nlohmann-json", std::regex("nlohmann/.*"),
-     std::regex("tools/.*|client/api/json/.*|client/backup/.*|storage/typed/json_entries\\.cc|"
+     std::regex("tools/.*|client/api/json/.*|backup/.*|storage/typed/json_entries\\.cc|"
                 "replication/index/value_fields\\.cc")},
     {"GoogleTest", std::regex("(gtest|gmock)/.*"), std::regex("(?!)")},
     {"Google Benchmark", std::regex("benchmark/.*"), std::regex("(?!)")},
@@ -275,15 +277,15 @@ TEST(Layering, APlantedFaultIsFound) {
   EXPECT_NE(fault({"gossip/a.cc", 1, "util/file_io.h", true}), "");
   EXPECT_NE(fault({"storage/record_store.cc", 1, "rocksdb/db.h", false}), "");
   EXPECT_NE(fault({"include/ringkv/db.h", 1, "boost/asio.hpp", false}), "");
-  EXPECT_NE(fault({"node/doors/resp/scripts/no_lua.cc", 1, "lua5.1/lua.hpp", false}), "");
+  EXPECT_NE(fault({"ports/redis/scripts/no_lua.cc", 1, "lua5.1/lua.hpp", false}), "");
   EXPECT_NE(fault({"storage/typed/lua_a.cc", 1, "lua.h", false}), "");
   EXPECT_NE(fault({"node/node.cc", 1, "wire.pb.h", true}), "");
   EXPECT_NE(fault({"node/node.cc", 1, "boost/asio.hpp", false}), "");
   EXPECT_NE(fault({"replication/coordinator/a.cc", 1, "replication/replica/replica.h", true}), "");
   EXPECT_NE(fault({"replication/replica/a.cc", 1, "replication/coordinator/puts.h", true}), "");
   EXPECT_NE(fault({"client/a.cc", 1, "storage/engine/engine.h", true}), "");
-  EXPECT_NE(fault({"node/doors/a.cc", 1, "storage/record_store.h", true}), "");
-  EXPECT_NE(fault({"node/doors/http/a.cc", 1, "node/node.h", true}), "");
+  EXPECT_NE(fault({"ports/a.cc", 1, "storage/record_store.h", true}), "");
+  EXPECT_NE(fault({"ports/http/a.cc", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"node/membership/a.cc", 1, "runtime/asio_runtime.h", true}), "");
   EXPECT_NE(fault({"tools/simulation/world/a.cc", 1, "node/node.h", true}), "");
   EXPECT_NE(fault({"replication/a.cc", 1, "base/time.h", true}), "");

@@ -2,7 +2,7 @@
 //
 // An administrative request also lists its fields, in a static function `fields(self, field)` that calls
 // `field(member, reports::Field)` for each. Its codec (wire/client/admin_codec.h), its error for older
-// releases and its HTTP route (node/doors/http/admin/command_routes.h) follow from the row and the fields.
+// releases and its HTTP route (ports/http/admin/command_routes.h) follow from the row and the fields.
 // Released programs rely on the numbers and the names, so neither may ever change or be reused.
 #pragma once
 

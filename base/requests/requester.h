@@ -10,7 +10,7 @@
 namespace ringkv {
 
 // A node notes this when a client's request arrives, to count it with its answer
-// (node/doors/request_counts.h).
+// (ports/request_counts.h).
 struct RequestTicket {
   uint8_t series = 0;  // zero: the request is not counted
   Time arrived_at{};

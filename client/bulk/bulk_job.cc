@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/cluster_survey.h"
+#include "backup/format/manifest.h"
+#include "backup/moment.h"
 #include "base/text.h"
 #include "client/api/admin/counted.h"
-#include "client/backup/cluster_survey.h"
-#include "client/backup/format/manifest.h"
-#include "client/backup/moment.h"
 #include "client/bulk/removals.h"
 #include "util/request_retry.h"
 

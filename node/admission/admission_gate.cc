@@ -13,7 +13,7 @@
 #include "base/requests/run_limits.h"
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
-#include "node/slow/finished_request.h"
+#include "ports/slow/finished_request.h"
 #include "replication/coordinator/coordinator.h"
 
 namespace ringkv {

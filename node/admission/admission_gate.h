@@ -20,8 +20,8 @@
 #include "node/admission/fair_queue.h"
 #include "node/admission/sync_time.h"
 #include "node/admission/write_pace.h"
-#include "node/slow/request_note.h"
-#include "node/slow/slow_log.h"
+#include "ports/slow/request_note.h"
+#include "ports/slow/slow_log.h"
 #include "replication/protocol/admission_places.h"
 
 namespace ringkv {

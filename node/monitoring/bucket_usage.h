@@ -14,10 +14,10 @@
 
 #include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "node/doors/bucket_counts.h"
-#include "node/doors/http/admin/member_gathering.h"
 #include "node/monitoring/bucket_sizes.h"
 #include "node/monitoring/metrics_page.h"
+#include "ports/bucket_counts.h"
+#include "ports/http/admin/member_gathering.h"
 #include "replication/replica/bucket_limits.h"
 
 namespace ringkv {

@@ -10,9 +10,9 @@
 
 #include "base/text.h"
 #include "client/api/json/json_document.h"
-#include "node/doors/http/admin/admin_calls.h"
 #include "node/monitoring/bucket_usage.h"
 #include "node/monitoring/request_history.h"
+#include "ports/http/admin/admin_calls.h"
 
 namespace ringkv {
 namespace {

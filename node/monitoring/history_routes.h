@@ -6,8 +6,8 @@
 
 #include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "node/doors/http/admin/member_gathering.h"
 #include "node/monitoring/metrics_page.h"
+#include "ports/http/admin/member_gathering.h"
 
 namespace ringkv {
 

@@ -11,8 +11,8 @@
 
 #include "base/text.h"
 #include "node/data_plane/life_metrics.h"
-#include "node/doors/bucket_counts.h"
 #include "node/monitoring/views.h"
+#include "ports/bucket_counts.h"
 #include "ringkv/version.h"
 
 namespace ringkv {

@@ -11,12 +11,12 @@
 #include "base/requests/admin_requests.h"
 #include "base/statistics/metrics.h"
 #include "base/time.h"
-#include "node/doors/http/admin/member_gathering.h"
-#include "node/doors/http/http_routes.h"
-#include "node/doors/request_counts.h"
 #include "node/monitoring/bucket_usage.h"
 #include "node/monitoring/metrics_page.h"
 #include "node/monitoring/request_history.h"
+#include "ports/http/admin/member_gathering.h"
+#include "ports/http/http_routes.h"
+#include "ports/request_counts.h"
 
 namespace ringkv {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/security/redaction.h"
-#include "node/slow/client_warnings.h"
+#include "ports/slow/client_warnings.h"
 
 namespace ringkv {
 namespace {

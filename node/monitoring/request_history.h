@@ -15,7 +15,7 @@
 
 #include "base/requests/admin_requests.h"
 #include "base/time.h"
-#include "node/doors/request_counts.h"
+#include "ports/request_counts.h"
 
 namespace ringkv {
 

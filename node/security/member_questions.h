@@ -8,8 +8,8 @@
 
 #include "base/requests/security_requests.h"
 #include "node/data_plane/life.h"
-#include "node/doors/doors.h"
 #include "node/membership/cluster_member.h"
+#include "ports/doors.h"
 
 namespace ringkv {
 

@@ -13,10 +13,10 @@
 #include "base/security/secret_tokens.h"
 #include "node/data_plane/environment.h"
 #include "node/data_plane/store_opener.h"
-#include "node/doors/access_control.h"
-#include "node/doors/doors.h"
 #include "node/peer/peer_guard.h"
 #include "node/security/key_keeper.h"
+#include "ports/access_control.h"
+#include "ports/doors.h"
 #include "storage/engine/data_directory.h"
 
 namespace ringkv {

@@ -8,12 +8,12 @@
 #include <tuple>
 #include <vector>
 
-#include "client/backup/bucket_walk.h"
-#include "client/backup/checkpoint.h"
-#include "client/backup/format/backup_id.h"
-#include "client/backup/format/lines.h"
-#include "client/backup/key_stream.h"
-#include "client/backup/moment.h"
+#include "backup/bucket_walk.h"
+#include "backup/checkpoint.h"
+#include "backup/format/backup_id.h"
+#include "backup/format/lines.h"
+#include "backup/key_stream.h"
+#include "backup/moment.h"
 #include "ringkv/backup.h"
 #include "ringkv/cut.h"
 #include "ringkv/db.h"

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "client/backup/restore/key_indexer.h"
+#include "backup/restore/key_indexer.h"
 #include "ringkv/backup.h"
 #include "ringkv/db.h"
 

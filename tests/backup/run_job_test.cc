@@ -1,5 +1,5 @@
 // How a restore gathers its keys into runs, and what the export before a run decides.
-#include "client/backup/restore/run_job.h"
+#include "backup/restore/run_job.h"
 
 #include <gtest/gtest.h>
 
@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "backup/restore/run_gatherer.h"
 #include "base/requests/run_limits.h"
 #include "base/requests/whole_key_codec.h"
-#include "client/backup/restore/run_gatherer.h"
 
 namespace ringkv::backup {
 namespace {

@@ -1,3 +1,5 @@
+ringkv_test(c_api_parts SOURCES log_test.cc queue_test.cc)
+
 # A real C program, linked to the shared library.
 enable_language(C)
 add_executable(c_api_test c_api_test.c)

@@ -50,9 +50,9 @@ class AddSubdirectory(InScratchFolder):
         self.assertIn("libringkv.so", link)
 
     def test_lua_can_be_left_out(self):
-        self.assertIn("ringkv_node_with_lua", self.configure("-DBUILD_SHARED_LIBS=ON"))
+        self.assertIn("ringkv_ports_with_lua", self.configure("-DBUILD_SHARED_LIBS=ON"))
         commands = self.configure("-DRINGKV_LUA=OFF")
-        self.assertIn("ringkv_node_without_lua", commands)
+        self.assertIn("ringkv_ports_without_lua", commands)
         self.assertNotRegex(commands, "with_lua|liblua|private_lua")
 
     def test_a_later_lua_is_refused(self):

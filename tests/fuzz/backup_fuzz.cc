@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
+#include "backup/format/backup_id.h"
+#include "backup/format/lines.h"
+#include "backup/format/manifest.h"
 #include "base/check.h"
-#include "client/backup/format/backup_id.h"
-#include "client/backup/format/lines.h"
-#include "client/backup/format/manifest.h"
 
 namespace ringkv::backup {
 namespace {

@@ -18,7 +18,7 @@
 #include "base/check.h"
 #include "base/environment/listeners.h"
 #include "base/requests/admin_requests.h"
-#include "node/doors/http/http_door.h"
+#include "ports/http/http_door.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {

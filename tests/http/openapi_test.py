@@ -10,7 +10,7 @@ import jsonschema
 from processes import ROOT, Cluster, load, wait_joined, wait_until
 from support import request
 
-SOURCE = ROOT / "node/doors/http/pages/openapi.json"
+SOURCE = ROOT / "ports/http/pages/openapi.json"
 DOCUMENT = json.loads(SOURCE.read_bytes())
 OPENAPI_SCHEMA = pathlib.Path("/usr/share/openapi-specification/schemas/v3.0/schema.json")
 OPERATIONS = {(method.upper(), path): operation for path, methods in DOCUMENT["paths"].items()

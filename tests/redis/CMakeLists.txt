@@ -15,7 +15,7 @@ set_tests_properties(redis.sentinel PROPERTIES TIMEOUT 1800)
 # The kvnode that RINGKV_LUA=OFF gives. The linker takes nothing from a static library that is already defined.
 add_executable(kvnode_without_lua $<TARGET_OBJECTS:kvnode>)
 set_target_properties(kvnode_without_lua PROPERTIES LINKER_LANGUAGE CXX)
-target_link_libraries(kvnode_without_lua PRIVATE ringkv_node_without_lua ringkv_kvnode)
+target_link_libraries(kvnode_without_lua PRIVATE ringkv_ports_without_lua ringkv_kvnode)
 if(NOT RINGKV_SANITIZE)
   target_link_libraries(kvnode_without_lua PRIVATE ${RINGKV_JEMALLOC})
 endif()

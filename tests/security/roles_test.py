@@ -216,7 +216,7 @@ class EndedLogins(unittest.TestCase):
         return native, web
 
     def assert_ended(self, token, native, web):
-        """tests/node/doors/access_control_test.cc holds this to its two seconds."""
+        """tests/ports/access_control_test.cc holds this to its two seconds."""
         self.assertEqual(refusal_in(native.receive(REFUSED), None), "wrong token")
         self.assertIsNone(native.receive(REFUSED))
         with contextlib.suppress(ConnectionError):

@@ -10,7 +10,7 @@
 
 #include "base/requests/update_codec.h"
 #include "base/text.h"
-#include "node/doors/hang_up_watch.h"
+#include "ports/hang_up_watch.h"
 #include "tests/simulation/support/http_caller.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"

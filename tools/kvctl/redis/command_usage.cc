@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "node/doors/resp/command_table.h"
+#include "ports/redis/command_table.h"
 #include "ringkv/text.h"
 #include "tools/kvctl/redis/fields.h"
 

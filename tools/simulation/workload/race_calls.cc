@@ -1,7 +1,7 @@
 #include "tools/simulation/workload/race_calls.h"
 
 #include "base/text.h"
-#include "node/doors/resp/scripts/lua_script.h"
+#include "ports/redis/scripts/lua_script.h"
 
 namespace ringkv::simulation {
 

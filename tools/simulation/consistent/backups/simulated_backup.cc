@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "backup/backup_requests.h"
 #include "base/ring/token.h"
 #include "base/text.h"
-#include "client/backup/backup_requests.h"
 
 namespace ringkv::simulation {
 

@@ -1,5 +1,5 @@
 // One backup in memory. It says which export comes next and takes the replies, so it does no I/O. The rules
-// for surveys, moments and increments are those of kvctl (client/backup/moment.h and increment_rules.h).
+// for surveys, moments and increments are those of kvctl (backup/moment.h and increment_rules.h).
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
-#include "client/backup/increment_rules.h"
-#include "client/backup/moment.h"
+#include "backup/increment_rules.h"
+#include "backup/moment.h"
 #include "ringkv/whole_key_types.h"
 
 namespace ringkv::simulation {

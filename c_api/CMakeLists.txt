@@ -1,0 +1,1 @@
+ringkv_room(c_api ARROWS base)
