@@ -18,14 +18,14 @@ is killed or gets a Timeout.
 """
 from ._atomic import Check, Delete, Get, Put, Update
 from ._backups import Backup, Restore
-from ._dict import Dict, open_dict
+from ._dict import Dict
 from ._errors import Code, ConditionFailedError, Error, FailedError, Reason, SiblingsError, UnknownOutcomeError
 from ._feeds import Feed
 from ._library import library_version
 from ._lock import Lock, LockLostError
 from ._mirror import Mirror
 from ._modify import DELETE, KEEP, Action
-from ._opening import connect, open
+from ._opening import connect, open, open_dict
 from ._operations import Operation
 from ._results import Fault, GetResult, OperationResult, Receipt, ScanEntry, UpdateResult, Value, WatchResult
 from ._sites import Site

@@ -3,13 +3,12 @@ from __future__ import annotations
 
 import itertools
 import json
-import os
 from collections.abc import Callable, ItemsView, Iterable, Iterator, MutableMapping, ValuesView
 from typing import TYPE_CHECKING, Any, Final
 
-from ._arguments import Duration, Path
+from ._arguments import Duration
 from ._atomic import Get
-from ._errors import Error, FailedError, Reason, UnknownOutcomeError
+from ._errors import Error, FailedError, UnknownOutcomeError
 from ._operations import Operation
 from ._results import GetResult, ScanEntry
 from ._transact import Transaction
@@ -234,29 +233,3 @@ class _Values(ValuesView[Any]):
 
     def __contains__(self, value: object) -> bool:
         return value in iter(self)
-
-
-def open_dict(directory: Path = "", *, bucket: str = "dict", timeout: Duration | None = None, **options: Any) -> Dict:
-    """Opens a store that any number of processes can share, and returns one of its buckets as a Dict.
-
-    It creates the store and the consistent bucket if they are missing. `timeout` limits each call, and is 5 seconds by
-    default. All other options are those of `ringkv.open`.
-    """
-    from ._opening import open  # That module imports this one.
-
-    options.setdefault("shared", not options.get("in_memory"))
-    is_lone = not any(options.get(name) for name in ("bootstrap", "bootstrap_expect", "join", "peer_address"))
-    if is_lone and not options["shared"] and not os.path.exists(os.path.join(os.fsdecode(directory), "IDENTITY")):
-        options = {"replicas": 1, **options, "bootstrap": True}  # A shared store does this by itself.
-    store = open(directory, **options)
-    try:
-        try:
-            return Dict(store, bucket, timeout=timeout, owns_store=True)
-        except FailedError as error:
-            if error.reason is not Reason.NO_SUCH_BUCKET:
-                raise
-        store.create_bucket(bucket, conflict="consistent", exist_ok=True)
-        return Dict(store, bucket, timeout=timeout, owns_store=True)
-    except BaseException:
-        store.close()
-        raise

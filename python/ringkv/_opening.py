@@ -1,10 +1,13 @@
-"""The two ways to get a Store."""
+"""The ways to get a Store, or a Dict with a store of its own."""
 from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable
+from typing import Any
 
 from ._arguments import Durability, Duration, Path, Placer, addresses_of, options_of, without_nul
+from ._dict import Dict
+from ._errors import FailedError, Reason
 from ._interruptible import interruptible
 from ._library import Handle, call_for, lib
 from ._lifetime import Lifetime, opening
@@ -145,3 +148,27 @@ def connect(nodes: str | Iterable[str] = (), *, connect_timeout: Duration | None
     for address in addresses_of("nodes", nodes):
         lib.ringkv_client_options_add_node(options, address)
     return Store(Lifetime(call_for("store", lib.ringkv_connect, options)))
+
+
+def open_dict(directory: Path = "", *, bucket: str = "dict", timeout: Duration | None = None, **options: Any) -> Dict:
+    """Opens a store that any number of processes can share, and returns one of its buckets as a Dict.
+
+    It creates the store and the consistent bucket if they are missing. `timeout` limits each call, and is 5 seconds by
+    default. All other options are those of `ringkv.open`.
+    """
+    options.setdefault("shared", not options.get("in_memory"))
+    is_lone = not any(options.get(name) for name in ("bootstrap", "bootstrap_expect", "join", "peer_address"))
+    if is_lone and not options["shared"] and not os.path.exists(os.path.join(os.fsdecode(directory), "IDENTITY")):
+        options = {"replicas": 1, **options, "bootstrap": True}  # A shared store does this by itself.
+    store = open(directory, **options)
+    try:
+        try:
+            return Dict(store, bucket, timeout=timeout, owns_store=True)
+        except FailedError as error:
+            if error.reason is not Reason.NO_SUCH_BUCKET:
+                raise
+        store.create_bucket(bucket, conflict="consistent", exist_ok=True)
+        return Dict(store, bucket, timeout=timeout, owns_store=True)
+    except BaseException:
+        store.close()
+        raise
