@@ -1,5 +1,6 @@
 """Tests tools/lib/run_tests.py with the real ctest on made-up suites."""
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -84,6 +85,14 @@ class RunTests(unittest.TestCase):
         self.assertNotIn("left out", self.assert_ends_with("11 passed, 0 failed", "--all"))
         self.assert_ends_with("11 passed, 0 failed", "cluster", "cluster.soak")
         self.assert_ends_with("10 passed, 0 failed", "cluster.so")
+
+    def test_the_ten_slowest_suites_are_listed(self):
+        for number in range(12):
+            self.add_suite(f"cluster.s{number}", f"import time; time.sleep({number % 3 / 10}); print('ok')")
+        ended, slowest = self.assert_ends_with("12 passed, 0 failed", "--all").split("The slowest suites:\n")
+        seconds = {name: float(time) for name, time in re.findall(r"^(\S+) \.+ +Passed +([\d.]+) sec", ended, re.M)}
+        listed = re.findall(r"^ +\d+ s  (\S+)$", slowest, re.M)
+        self.assertEqual([seconds[name] for name in listed], sorted(seconds.values(), reverse=True)[:10])
 
     def test_a_sanitizer_leaves_out_slow_suites_and_names_them(self):
         self.add_suite("cluster.one", "print('ok')")

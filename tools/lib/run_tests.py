@@ -37,6 +37,7 @@ LOW_PRIORITY = ("nice", "-n", "15")
 CORES = len(os.sched_getaffinity(0))
 # A real-time suite takes one slot, or as many as its PROCESSORS property says. All of them share one disk.
 REAL_TIME_SLOTS = min(2 * CORES, 8)
+SLOWEST_SHOWN = 10
 OUTPUT_BYTES_MAX = str(10 << 20)  # of one suite in ctest's report; the counts are at the end of the output
 
 
@@ -46,12 +47,14 @@ class Tally:
     skipped: int = 0
     failed: list[str] = dataclasses.field(default_factory=list)  # the names of the cases
     skipped_suites: list[str] = dataclasses.field(default_factory=list)  # each with its reasons
+    seconds: dict[str, float] = dataclasses.field(default_factory=dict)  # of each suite
 
     def add(self, other: "Tally") -> None:
         self.passed += other.passed
         self.skipped += other.skipped
         self.failed += other.failed
         self.skipped_suites += other.skipped_suites
+        self.seconds.update(other.seconds)
 
 
 def unique(names: Iterable[str]) -> list[str]:
@@ -150,6 +153,14 @@ def show_left_out(left_out: set[str]) -> None:
             print(f"  {kind}: {' '.join(name for name in names if name in left_out)}")
 
 
+def show_slowest(seconds: dict[str, float]) -> None:
+    if len(seconds) <= SLOWEST_SHOWN:
+        return
+    print("The slowest suites:")
+    for name in sorted(seconds, key=seconds.__getitem__, reverse=True)[:SLOWEST_SHOWN]:
+        print(f"{seconds[name]:7.0f} s  {name}")
+
+
 def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequence[str] = ()) -> Tally:
     """Runs the suites of the build directory above `folder`. ctest keeps its logs and its report in `folder`."""
     tally = Tally()
@@ -172,6 +183,7 @@ def run_suites(folder: Path, suites: Sequence[str], slots: int, launcher: Sequen
     for suite in results:
         cases = cases_of_suite(suite)
         tally.add(cases)
+        tally.seconds[suite.get("name", "")] = float(suite.get("time", "0"))
         if cases.failed:
             show(f"\n---- output of {suite.get('name')}\n{suite.findtext('system-out', '')}\n")
     reported = {suite.get("name") for suite in results}
@@ -228,6 +240,7 @@ def main() -> int:
     for path, text in reports.found() if arguments.sanitizer else ():
         show(f"\n---- {path}\n{text}\n")
         tally.failed.append(f"a sanitizer's report in {path}")
+    show_slowest(tally.seconds)
     for suite in sorted(tally.skipped_suites):
         print("skipped:", suite)
     for name in tally.failed:
