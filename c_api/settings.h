@@ -63,7 +63,7 @@ class Settings {
 
 // The handle that callers get when memory runs out. It is made when the library is loaded, and never freed.
 template <class Handle>
-inline Handle* const kFailedOptions = [] {
+[[gnu::visibility("hidden")]] inline Handle* const kFailedOptions = [] {
   auto* options = new Handle();
   options->fail_for_lack_of_memory();
   return options;

@@ -142,7 +142,7 @@ class Endings(unittest.TestCase):
         self.port, = free_ports(1)
         self.node = self.enterContext(Node(client=self.port))
         done(self.node, "bucket", "create", "chat", "--separator", "/", "--conflict", "consistent")
-        fill(self.node, "chat", ["lobby/0001"])
+        done(self.node, "--bucket", "chat", "put", "lobby/0001", "held", "--ttl", "1h")  # A lock must expire.
 
     def test_waiters_end_when_another_cluster_has_their_address(self):
         waiters = [self.enterContext(Follower(self.node, "--bucket", "chat", *verb)) for verb in self.VERBS]
