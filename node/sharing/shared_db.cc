@@ -56,11 +56,15 @@ class SharedDb final : public Db, public MirrorHost {
                 holder_.on_served(is_served);
               }) {}
 
+// At -O1, GCC 12 takes the operator below for a mismatch with the global `new`, and reports that here.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
   ~SharedDb() override {
     CHECK(!is_thread_of(*this));  // a callback must not destroy its store
     closing_at_exit_.reset();
     (void)close();
   }
+#pragma GCC diagnostic pop
 
   // The destructor would wait for threads that a child of fork() lacks.
   static void operator delete(SharedDb* db, std::destroying_delete_t) {
