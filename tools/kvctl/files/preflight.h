@@ -1,4 +1,4 @@
-// What a verb that works on many keys checks before it begins, and what it then says at its end.
+// These functions check the cluster before a load, dump or bulk delete, and report what it may have missed.
 #pragma once
 
 #include <string>
