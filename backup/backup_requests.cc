@@ -29,15 +29,12 @@ ClientScan selected_export(const ExportOptions& options, SharedSelection selecti
           .exported = ExportRange{.first_token = options.first_token,
                                   .last_token = options.last_token,
                                   .all_acknowledged = true,
-                                  .allow_ordered = true,
                                   .cut = options.cut.number,
                                   .keeper = options.cut.keeper,
                                   .selection = std::move(selection)}};
 }
 
 Result<SelectedPage> selected_page_from(ClientReply reply) {
-  if (is_from_older_release(reply))
-    return forbidden("the node runs a release before 0.6.0, which has no fingerprints");
   const Result<EncodedExport> encoded = result_from<EncodedExport>(std::move(reply));
   if (!encoded.ok()) return encoded.status();
   return decode_selected_page(encoded->bytes);

@@ -11,7 +11,6 @@ namespace ringkv::backup {
 Result<std::string> walk_bucket(Store& store, ExportOptions options,
                                 const std::function<Status(ExportedKey)>& visit) {
   options.all_acknowledged = true;
-  options.allow_ordered = true;
   std::string degraded;
   do {
     Result<ExportPage> page = with_retries(RetryRule::for_timeout(options.timeout),
@@ -36,7 +35,6 @@ ExportOptions export_of_key(const SortKey& position) {
           .last_token = position.token,
           .limit = 1,
           .all_acknowledged = true,
-          .allow_ordered = true,
           .first_key = position.key};
 }
 

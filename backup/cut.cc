@@ -21,7 +21,7 @@ Result<std::unique_ptr<Cut>> Cut::take(Store& store, std::chrono::milliseconds t
   };
   const auto turn_awaited_until = std::chrono::steady_clock::now() + backup::kCutTurnAwaitedFor;
   for (int tries = 0;;) {
-    const Result<CutReport> report = backup::cut_report_from(await_reply(store, [&](auto done) {
+    const Result<CutReport> report = result_from<CutReport>(await_reply(store, [&](auto done) {
       store.submit({ClientCut{}, timeout_from(timeout)}, std::move(done));
     }));
     if (report.ok()) {

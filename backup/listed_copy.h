@@ -1,6 +1,5 @@
-// Copies one slice into a backup of format 1 or 2. Such a backup is made beside an older member, or for a
-// caller who may read only one bucket. An increment lists all keys, and fetches those whose hashes have
-// changed.
+// Copies one slice into a backup of format 1 or 2. Such a backup is made for a caller who may read only one
+// bucket. An increment lists all keys, and fetches those whose hashes have changed.
 #pragma once
 
 #include "backup/slice_merge.h"

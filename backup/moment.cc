@@ -3,23 +3,9 @@
 #include <algorithm>
 
 #include "base/plants.h"
-#include "client/api/calls/reply_result.h"
 #include "util/request_retry.h"
 
 namespace ringkv::backup {
-
-Result<CutReport> cut_report_from(ClientReply reply) {
-  if (is_from_older_release(reply)) {
-    return forbidden("the node runs " + ClientCut::kTraits.wire.older_release() +
-                     "; upgrade all members first")
-        .with_reason(StatusReason::kCutsUnsupported);
-  }
-  Result<CutReport> report = result_from<CutReport>(std::move(reply));
-  if (report.ok() &&
-      report->survey.digests.size() != report->survey.digested_partitions.size() * kPartitionDigestBytes)
-    return corruption("the cut's digests don't match its partitions");
-  return report;
-}
 
 bool wants_another_cut(const Result<CutReport>& report, int tries) {
   if (tries >= kCutTriesMax) return false;

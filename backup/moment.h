@@ -16,7 +16,6 @@ inline constexpr std::chrono::seconds kCutTurnAwaitedFor{60};
 inline constexpr std::chrono::seconds kCutTryPause{1};  // A member allows one hold a second.
 inline constexpr std::chrono::seconds kCutRenewalEvery{10};
 
-Result<CutReport> cut_report_from(ClientReply reply);
 // `tries` includes the one that has given this report.
 bool wants_another_cut(const Result<CutReport>& report, int tries);
 

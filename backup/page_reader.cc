@@ -38,7 +38,6 @@ Status refuse_degraded(const std::string& reason) {
 
 Result<SelectedPage> PageReader::read(ExportOptions request, const SharedSelection& selection) {
   request.all_acknowledged = true;
-  request.allow_ordered = true;
   request.timeout = options_.timeout;
   std::unique_lock lock(mutex_);
   request.cut = cut_ ? cut_->id() : CutId();

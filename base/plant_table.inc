@@ -83,7 +83,7 @@ RINGKV_PLANT(kPurgeAboveFloor, "purge-above-floor", "tombstones go at once", "se
 RINGKV_PLANT(kCloseBeforeRounds, "close-before-rounds", "lives are closed before hints and rounds are done",
              "replication:BootClosing.ARoundHasToBeginAWhileAfterAllIsClear")
 RINGKV_PLANT(kCloseEverywhere, "close-everywhere", "closed lives count in partitions that weren't owned then",
-             "simulation:RetiredValues.SurviveALeaveAmongOlderReleases")
+             "simulation:ValuesOfClosedBoots.SurviveALeave")
 RINGKV_PLANT(kTrustAbsence, "trust-absence", "a leaf that doesn't match its records is ignored",
              "simulation:VanishedRecords.AreNotDeletedOnTheOtherOwnersByAGet")
 RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without regard to the pace",
@@ -268,7 +268,7 @@ RINGKV_PLANT(kWrapIncrement, "wrap-increment", "an increment past 64 bits is tak
 RINGKV_PLANT(kTypedInLww, "typed-in-lww", "an lww bucket takes counters, hashes and sets",
              "simulation:Updates.OfCountersHashesAndSetsAreRefusedWhereTheLastWriterWins")
 RINGKV_PLANT(kUpdateWithoutFeature, "update-without-feature", "an update doesn't wait for its feature",
-             "simulation:Updates.AreRefusedUntilEveryMemberReadsTypedValues")
+             "simulation:RingOfAnEarlierRelease.TakesAnUpdateOnlyWithTheFeatures")
 RINGKV_PLANT(kAnswerUnconfirmedUpdate, "answer-unconfirmed-update", "an update that writes nothing is answered at once",
              "simulation:Updates.ThatWriteNothingAreAnsweredOnlyOnceWhatTheySawIsConfirmed")
 RINGKV_PLANT(kStampTypedAnywhere, "stamp-typed-anywhere", "any owner stamps a delete of a typed value",
@@ -628,8 +628,6 @@ RINGKV_PLANT(kSlotReadTwice, "slot-read-twice", "the keeper doesn't remember the
              "simulation:MomentExports.JudgeAllIntentsByOneReadingOfTheSlot")
 RINGKV_PLANT(kExpireByReader, "expire-by-reader", "expiry goes by the time of each export",
              "simulation:MomentExports.ShowAValueThatHasExpiredSince")
-RINGKV_PLANT(kLiveDigests, "live-digests", "the partitions' digests come from the live stores",
-             "simulation:MomentBackups.RecordTheDigestsOfThePins")
 RINGKV_PLANT(kMixCuts, "mix-cuts", "a backup goes on in a new cut, and still claims a moment",
              "simulation:MomentBackups.HaveNoMomentIfTheyReadTwoCuts")
 RINGKV_PLANT(kSpareEveryHint, "spare-every-hint", "a backup ignores a hint that has counted towards W",
@@ -653,9 +651,6 @@ RINGKV_PLANT(kKeepExpiredLine, "keep-expired-line", "an increment keeps a line t
              "simulation:Increments.LackAKeyThatHasExpired")
 RINGKV_PLANT(kTrustDroppedBucket, "trust-dropped-bucket", "the lines of a dropped bucket keep their fingerprints",
              "simulation:Increments.LackADroppedBucketThatIsNotErasedYet")
-RINGKV_PLANT(kFingerprintsWithoutFeature, "fingerprints-without-feature",
-             "a comparison is served while a member lacks the feature",
-             "simulation:Increments.AreRefusedWhileAMemberLacksTheFeature")
 
 // Indexes
 RINGKV_PLANT(kIndexEntriesLater, "entries-later", "entries are written one batch after their record",

@@ -19,12 +19,9 @@ void ClientLink::greet(WireCodec& codec, const std::string& token, Time now) {
   codec.encode(Hello{kProtocolVersion, place_, token, version()}, output());
 }
 
-void ClientLink::serve(Boot boot, bool takes_conditions, bool takes_atomic, bool takes_runs) {
+void ClientLink::serve(Boot boot) {
   phase_ = Phase::kServing;
   boot_ = boot;
-  takes_conditions_ = takes_conditions;
-  takes_atomic_ = takes_atomic;
-  takes_runs_ = takes_runs;
 }
 
 void ClientLink::close() {

@@ -58,15 +58,12 @@ class ClientLink {
   void dial(const Address& address, Time give_up_at, const VerifiedIdentity& expected = {});
   void greet(WireCodec& codec, const std::string& token, Time now);
   Time greeted_at() const { return greeted_at_; }
-  void serve(Boot boot, bool takes_conditions = true, bool takes_atomic = true, bool takes_runs = true);
+  void serve(Boot boot);
   void close();  // by us
   void end();    // the connection is gone
 
   // Of the serving node, from its welcome: a life that ends closes its connections. Answers may be of others.
   Boot boot() const { return boot_; }
-  bool takes_conditions() const { return takes_conditions_; }  // as in Welcome
-  bool takes_atomic() const { return takes_atomic_; }
-  bool takes_runs() const { return takes_runs_; }
 
   std::string& output() { return transport_.output(connection_); }
   bool has_room() const { return transport_.unsent_bytes(connection_) <= kUnsentBytesMax; }
@@ -111,9 +108,6 @@ class ClientLink {
   bool silent_ = false;
   bool stopping_ = false;
   bool is_local_ = false;
-  bool takes_conditions_ = false;
-  bool takes_atomic_ = false;
-  bool takes_runs_ = false;
 };
 
 }  // namespace ringkv

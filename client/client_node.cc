@@ -112,7 +112,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   rest_ = kRestFirst;
   disk_full_ = false;
   denied_ = false;
-  link.serve(welcome.boot, welcome.takes_conditions, welcome.takes_atomic, welcome.takes_runs);
+  link.serve(welcome.boot);
   return {};
 }
 

@@ -240,17 +240,11 @@ void ClientPool::fetch_routes(ClientLink* link) {
                 [this](const ClientReply& reply) { on_routes(reply); });
 }
 
-// Learns the number of the site that the options name. A release before 0.3.0 ignores the name, and names no
-// site in its answer.
+// Learns the number of the site that the options name.
 Status ClientPool::resolve_site(const ClientReply& reply) {
   if (!reply.status.ok()) return reply.status;
   const auto* table = get_body_if<RoutingTable>(&reply.body);
   if (table == nullptr) return corruption("the node's reply does not match the type of the request");
-  if (table->site == kNoSite && ground_.options.site != kFirstSiteName) {
-    return invalid_argument(cat("there is no site ", display_key(ground_.options.site),
-                                ": the node runs a release before 0.3.0, so its cluster has only the site ",
-                                kFirstSiteName));
-  }
   ground_.site = table->site == kNoSite ? kFirstSite : table->site;
   return {};
 }

@@ -35,28 +35,6 @@ const std::string* bucket_of(const ClientRequest& request) {
   return nullptr;
 }
 
-// A cluster with a member of an older release can't use the feature at all, so no other node would do better.
-Status check_takes_write(const ClientLink& link, const ClientRequest& request) {
-  const auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && put->is_atomic() && !link.takes_atomic()) {
-    const std::string why =
-        cat("the node at ", link.node().address(),
-            " runs a release before 0.4.0, which has no atomic writes; upgrade all members first");
-    return put->first_tried ? unknown_put(request, why)
-                            : forbidden(why).with_reason(StatusReason::kAtomicUnsupported);
-  }
-  if (put != nullptr && put->is_run() && !link.takes_runs()) {
-    const std::string why =
-        cat("the node at ", link.node().address(), " runs a release before 0.7.0, which has no bulk imports");
-    return put->first_tried ? unknown_put(request, why) : forbidden(why);
-  }
-  if (put == nullptr || !put->if_revision || link.takes_conditions()) return {};
-  const std::string why = cat("a write with a condition needs a consistent bucket, and the node at ",
-                              link.node().address(), " runs a release before 0.3.0, which has none");
-  if (put->first_tried) return unknown_put(request, why);
-  return invalid_argument(cat(subject_of(request), why, "; nothing was written"));
-}
-
 }  // namespace
 
 ClientRequests::ClientRequests(ClientGround& ground, ClientRouter& router, Clock& clock, WireCodec& codec)
@@ -229,8 +207,7 @@ void ClientRequests::send(Number number, Request& request) {
         "the cluster is overloaded, and this write has waited too long to be sent: slow down and try again"));
     return finish(number, {.status = request.refusal.ok() ? late : request.refusal});
   }
-  Status encoded = check_takes_write(*request.link, request.request);
-  if (encoded.ok()) encoded = encode(number, request, left);
+  const Status encoded = encode(number, request, left);
   if (!encoded.ok()) return finish(number, {encoded, {}, 0, {}, ""});
   request.at = At::kOnWire;
   request.sent_at = now;
@@ -379,32 +356,15 @@ void ClientRequests::repeat_lost(Number number, Request& request, const std::str
 }
 
 void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
-  const StatusReason reason = codec_.decode_welcome(frame).status().reason();
-  if (reason == StatusReason::kNodeStopping) {
-    link.on_stopping();
-    return on_failed(link);
-  }
-  if (reason != StatusReason::kUpdatesUnsupported) return;
-  // Without this, the updates would be repeated until their deadline, and end with an unknown outcome.
-  const std::string why =
-      cat("the node at ", link.node().address(),
-          " runs release 0.1.0, which has no updates or imports; upgrade all members first");
-  const Boot older = link.boot();
-  for (const Number number : numbers_at(link)) {
-    Request* const found = requests_.find(number);
-    if (found == nullptr || !found->is_put()) continue;
-    const ClientRequest& update = found->request;
-    if (found->write_traits().feature == nullptr) continue;
-    const Boot first_tried = std::get<ClientPut>(update.body).first_tried;
-    finish(number, {.status = first_tried && first_tried != older ? unknown_put(update, why)
-                                                                  : forbidden(subject_of(update) + why)});
-  }
+  if (codec_.decode_welcome(frame).status().reason() != StatusReason::kNodeStopping) return;
+  link.on_stopping();
+  on_failed(link);
 }
 
 void ClientRequests::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
   if (quiet == ClientLink::Quiet::kToBeAsked) {
-    // Any answer will do, and it finds nobody. Older releases don't know whoami, and a token may lack the
-    // right to list buckets, which the node would audit as a refusal.
+    // Any answer will do, and it finds nobody. A token may lack the right
+    // to list buckets, which the node would audit as a refusal.
     ClientRequest probe{ClientBuckets{}, ClientLink::kAnswersWithin};
     if (!ground_.options.token.empty()) probe.body = ClientSecurity{.action = SecurityAction::kWhoAmI};
     (void)codec_.encode(probe, ++last_number_, 0, link.output());

@@ -27,7 +27,6 @@ Result<std::shared_ptr<const Ring>> ring_from(const RoutingTable& table) {
 
 }  // namespace
 
-// A release before 0.3.0 names no site and no copies. Its cluster has only the first site.
 ClientRoutes::ClientRoutes(std::shared_ptr<const Ring> ring, std::vector<Address> addresses,
                            const RoutingTable& table)
     : ring_(std::move(ring)),

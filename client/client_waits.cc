@@ -194,20 +194,6 @@ Status ClientWaits::on_frame(ClientLink& link, const Frame& frame) {
 
 void ClientWaits::settle(Number number, ClientReply&& reply) {
   Wait& wait = waits_.at(number);
-  // An older release takes the request for one about its routing table.
-  if (holds_body<RoutingTable>(reply.body) && is_group_watch(wait.request)) {
-    const Status why = forbidden(
-        cat("the node at ", wait.link->node().address(),
-            " runs a release before 0.4.0, which can't watch a group; upgrade it, or ask another node"));
-    if (!retry_refused(number, wait, why)) finish(number, {.status = why});
-    return;
-  }
-  if (holds_body<RoutingTable>(reply.body)) {
-    return finish(number, {.status = forbidden(cat(subject_of(wait.request), "the node at ",
-                                                   wait.link->node().address(),
-                                                   " runs a release before 0.3.0, which can't wait for "
-                                                   "changes; upgrade all members first"))});
-  }
   if (says_nothing_was_written(reply.status) && retry_refused(number, wait, reply.status)) return;
   if (const auto key = SeenContexts::key_of(wait.request)) seen_.note(*key, reply);
   finish(number, std::move(reply));

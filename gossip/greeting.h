@@ -66,7 +66,7 @@ struct PeerHello {
   uint64_t epoch = 0;
   PeerChannel channel = PeerChannel::kControl;
   Features features;
-  std::string to_name;                    // of the member that is meant; release 0.1.0 doesn't send it
+  std::string to_name;                    // of the member that is meant
   std::vector<PastBoot> past_boots = {};  // latest first; empty if the greeter can't or doesn't tell
   SecretProof secret_proof = {};          // of a node without a cluster, when it asks who is there
 };
@@ -124,19 +124,16 @@ struct JoinRequest {
   TokenSecret token = {};        // of its join token; only sent to a member that has proved its cluster
   VerifiedIdentity proved = {};  // not sent: the receiver takes it from the connection
   Address from = {};             // likewise
-  // Each of these two is empty if it was not given. Older members would skip them (kLabelledJoinOffset).
+  // Each of these two is empty if it was not given.
   std::string site = {};
   std::string host = {};
   SecretProof secret_proof = {};      // in place of a join token
   std::string proven_authority = {};  // not sent: the CA with whose key the receiver found that proof signed
-  // In a member's place, the joiner accepts that member's rack, host and weight. An older member skips this
-  // field, and refuses a difference as it always has.
+  // In a member's place, the joiner accepts that member's rack, host and weight.
   bool keep_labels = false;
 };
 
-// A joiner with a site or a host label adds this to its protocol version, so that a member without
-// kSitesFeature refuses the request. The joiner can't ask for the features first, because a cluster with TLS
-// tells them only to its members.
+// A joiner of release 0.7.0 adds this to its protocol version if it has a site or a host label.
 inline constexpr uint32_t kLabelledJoinOffset = 1000;
 
 struct JoinAnswer {

@@ -87,19 +87,14 @@ void AdminService::serve(const Requester& requester, const ClientSurvey& request
   replies_.answer(requester, {}, survey_of(life_, member_, request));
 }
 
-// An older release would close its connection on a hold.
 void AdminService::serve(const Requester& requester, const ClientCut& request, Time deadline) {
   const Arrival arrival = life_.arrival(requester, deadline);
   if (request.action != ClientCut::Action::kTake) return life_.on_cut_request(arrival, request);
   CutKeeper::Take take{.survey = survey_of(life_, member_, {})};
   for (const Member& one : life_.ring().description().members) {
-    const Features* features = member_.greetings().features_of(one);
-    if (features == nullptr || one.lost || !life_.ring_view().is_reachable(one.node)) continue;
-    if (!features->contains(kCutsFeature)) {
-      const Status why = forbidden(cat(one.name, " runs a release that can't keep a moment; upgrade it"));
-      return replies_.answer(requester, why.with_reason(StatusReason::kCutsUnsupported));
-    }
-    take.members.push_back(one.node);
+    const bool has_greeted = member_.greetings().features_of(one) != nullptr;
+    if (has_greeted && !one.lost && life_.ring_view().is_reachable(one.node))
+      take.members.push_back(one.node);
   }
   life_.on_cut_request(arrival, std::move(take));
 }
@@ -128,40 +123,22 @@ void AdminService::serve(const Requester& requester, const ClientCreateBucket& r
       return invalid_argument(cat("a bucket ", name, " may have been dropped"));
     };
   }
-  std::vector<const char*> features;
-  if (!request.bucket.separator.empty()) features.push_back(kOrderedBucketsFeature);
-  if (request.bucket.conflict == "consistent") features.push_back(kConsistentBucketsFeature);
-  if (request.bucket.scope == Scope::kLocal) features.push_back(kSitesFeature);
-  if (request.bucket.max_bytes != 0) features.push_back(kBucketLimitsFeature);
-  if (!request.bucket.indexes.empty()) features.push_back(kIndexesFeature);
-  if (!features.empty() && refused_in_advance(requester, create)) return;
-  change_buckets_with(std::move(features), requester, std::move(create), deadline);
+  change_buckets(requester, std::move(create), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {
-  RingEdit change = changed_bucket(request.name, request.change);
-  std::vector<const char*> features;
-  if (request.change.scope == Scope::kLocal) features.push_back(kSitesFeature);
-  if (request.change.max_bytes.value_or(0) != 0) features.push_back(kBucketLimitsFeature);
-  const Indexes& indexes = request.change.indexes;
-  if (std::any_of(indexes.begin(), indexes.end(), [](const auto& index) { return !index.second.empty(); }))
-    features.push_back(kIndexesFeature);
-  if (!features.empty() && refused_in_advance(requester, change)) return;
-  change_buckets_with(std::move(features), requester, std::move(change), deadline);
+  change_buckets(requester, changed_bucket(request.name, request.change), deadline);
 }
 
 // The call returns when the other members have the name too, because clients may ask any of them for it.
 void AdminService::serve(const Requester& requester, const ClientRenameSite& request, Time deadline) {
-  RingEdit rename = renamed_site(request.name, request.new_name);
-  if (refused_in_advance(requester, rename)) return;
-  change_buckets_with({kSitesFeature}, requester, std::move(rename), deadline);
+  change_buckets(requester, renamed_site(request.name, request.new_name), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientDropBucket& request, Time deadline) {
-  RingEdit drop = dropped_bucket(request.name);
-  if (refused_in_advance(requester, drop)) return;
-  environment_.log.info("node", cat("an operator drops bucket ", display_key(request.name)));
-  change_buckets_with({kBucketDropFeature}, requester, std::move(drop), deadline);
+  if (life_.ring().description().find_bucket(request.name) != nullptr)
+    environment_.log.info("node", cat("an operator asks to drop bucket ", display_key(request.name)));
+  change_buckets(requester, dropped_bucket(request.name), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientCompact&, Time deadline) {
@@ -185,12 +162,7 @@ void AdminService::serve(const Requester& requester, const ClientPlanShow&, Time
 }
 
 void AdminService::serve(const Requester& requester, const ClientPlan& request, Time deadline) {
-  RingEdit plan = planned(request.steps);
-  if (life_.ring().description().features.contains(kSitesFeature) ||
-      std::none_of(request.steps.begin(), request.steps.end(), &step_uses_sites))
-    return change_ring(requester, std::move(plan), deadline);
-  if (refused_in_advance(requester, plan)) return;
-  change_buckets_with({kSitesFeature}, requester, std::move(plan), deadline);
+  change_ring(requester, planned(request.steps), deadline);
 }
 
 // Who is up is asked at each try, of the ring that the commit is then tried on.
@@ -253,27 +225,6 @@ bool AdminService::refused_for_lack_of_voters(const Requester& requester) {
   const Status status = member_.check_voters_reachable();
   if (!status.ok()) replies_.answer(requester, status);
   return !status.ok();
-}
-
-// An edit that needs a feature is tried first, because a mistake must not record the feature and so prevent a
-// downgrade.
-bool AdminService::refused_in_advance(const Requester& requester, const RingEdit& edit) {
-  Status status = edit(life_.ring().description()).status();
-  if (status.ok()) return refused_for_lack_of_voters(requester);
-  replies_.answer(requester, std::move(status));
-  return true;
-}
-
-void AdminService::change_buckets_with(std::vector<const char*> features, const Requester& requester,
-                                       RingEdit edit, Time deadline) {
-  if (features.empty()) return change_buckets(requester, std::move(edit), deadline);
-  const char* feature = features.back();
-  features.pop_back();
-  member_.use_feature(feature, deadline,
-                      [this, features, requester, edit = std::move(edit), deadline](Status recorded) {
-                        if (!recorded.ok()) return replies_.answer(requester, std::move(recorded));
-                        change_buckets_with(features, requester, edit, deadline);
-                      });
 }
 
 void AdminService::change_ring(const Requester& requester, RingEdit edit, Time deadline) {

@@ -76,9 +76,6 @@ class AdminService {
 
  private:
   bool refused_for_lack_of_voters(const Requester& requester);
-  bool refused_in_advance(const Requester& requester, const RingEdit& edit);
-  void change_buckets_with(std::vector<const char*> features, const Requester& requester, RingEdit edit,
-                           Time deadline);
   void change_ring(const Requester& requester, RingEdit edit, Time deadline);
   // Answers only when the other members know of the change too.
   void change_buckets(const Requester& requester, RingEdit edit, Time deadline);

@@ -178,8 +178,6 @@ class HealthJudge {
   bool serves_reads(uint16_t member, Partition partition) const {
     if (!answers(member)) return false;
     const std::vector<uint32_t>& incomplete = conditions_[member].report->partitions_to_refill;
-    // Release 0.1.0 only counts its incomplete partitions, so any partition may be one of them.
-    if (incomplete.empty()) return !is_refilling(member);
     return !std::binary_search(incomplete.begin(), incomplete.end(), partition);
   }
 
@@ -212,8 +210,8 @@ class HealthJudge {
     return others;
   }
 
-  // One end's report is enough, because the other end may run an older release. A report can be seconds out
-  // of date, so it counts only if this node also knows that the other end is running.
+  // One end's report is enough. A report can be seconds out of date, so it counts only if this node also
+  // knows that the other end is running.
   CutLinks cut_links() const {
     CutLinks links;
     for (const uint16_t member : members_where([this](uint16_t one) { return answers(one); })) {

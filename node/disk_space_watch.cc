@@ -28,8 +28,7 @@ GarbageTrigger::Live live_hints_of(const Life& life) {
 
 }  // namespace
 
-void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space, bool has_old_reserve) {
-  has_old_reserve_ = has_old_reserve;
+void DiskSpaceWatch::on_opened(Life& life, const Life::DiskSpace& space) {
   measuring_ = false;  // the previous boot's measurement never comes back
   reclaims_seen_ = 0;
   if (!garbage_trigger_) {
@@ -70,7 +69,7 @@ void DiskSpaceWatch::simulate_full(Life& life, bool full) {
 
 // The write buffers must still fit into table files. On a small disk they are more than 5 % of it.
 // A rewrite must fit too, and may take 32 memtables (storage/rocksdb/rocksdb_sizes.cc).
-uint64_t DiskSpaceWatch::full_reserve_of(const Life::DiskSpace& space) const {
+uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
   if (settings_.reserve_bytes != 0) return settings_.reserve_bytes;
   const uint64_t memtable = settings_.write_buffer_bytes * 2 / 3;
   const uint64_t least = std::min({kSmallDiskReserveBytes, space.size_bytes / 8, 32 * memtable});
@@ -79,19 +78,8 @@ uint64_t DiskSpaceWatch::full_reserve_of(const Life::DiskSpace& space) const {
   return std::min({std::max(kDiskReserveBytesMax, 32 * memtable), share, space.size_bytes / 2});
 }
 
-// Releases up to 0.4.0 kept less free. A node that took puts before its upgrade must take them afterwards.
-uint64_t DiskSpaceWatch::reserve_of(const Life::DiskSpace& space) const {
-  if (!has_old_reserve_ || settings_.reserve_bytes != 0) return full_reserve_of(space);
-  const uint64_t share = std::max(space.size_bytes / kDiskReserveShare, settings_.write_buffer_bytes);
-  return std::min({kDiskReserveBytesMax, share, space.size_bytes / 2});
-}
-
 void DiskSpaceWatch::keep_reserve(Life& life, const Life::DiskSpace& space) {
   space_ = space;
-  if (has_old_reserve_ && space.free_bytes >= full_reserve_of(space)) {
-    has_old_reserve_ = false;
-    life.record({std::string(kFullReserveKey), "1"}, [] {});
-  }
   const uint64_t reserve = reserve_of(space);
   const bool refused = !life.coordinator().puts_refused().empty();
   if (simulates_full_) {

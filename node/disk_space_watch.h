@@ -33,7 +33,7 @@ class DiskSpaceWatch {
 
   // This function starts no rewrite. If the other members refused this boot, the node would have to wait for
   // the rewrite before it could stop.
-  void on_opened(Life& life, const Life::DiskSpace& space, bool has_old_reserve);
+  void on_opened(Life& life, const Life::DiskSpace& space);
   // Call while the node serves. Measures the disk if that is due.
   void on_tick(Life& life, Time now);
   void on_failed(const Life& life, const Status& why);
@@ -45,7 +45,6 @@ class DiskSpaceWatch {
 
  private:
   uint64_t reserve_of(const Life::DiskSpace& space) const;
-  uint64_t full_reserve_of(const Life::DiskSpace& space) const;
   void keep_reserve(Life& life, const Life::DiskSpace& space);
   bool has_much_garbage(const Life& life);
   void reclaim_if_due(Life& life, const Life::DiskSpace& space);
@@ -59,7 +58,6 @@ class DiskSpaceWatch {
   uint64_t commits_seen_ = 0;  // when the disk was last measured
   Life::DiskSpace space_;      // as last measured
   bool simulates_full_ = false;
-  bool has_old_reserve_ = false;  // as in OpenedStore
   ReclaimTrigger reclaim_trigger_;
   std::optional<GarbageTrigger> garbage_trigger_;  // from the first boot on
   std::optional<GarbageTrigger> hint_garbage_trigger_;

@@ -1,5 +1,6 @@
 // Puts that came while the ring isn't open: they wait until its voters have agreed that it is, and are
 // stamped under that epoch. Joining and opening compete for one register, so no put can fall between.
+// A write waits here in the same way while the ring of an earlier release lacks the feature that it needs.
 //
 // Loop thread.
 #pragma once

@@ -1,8 +1,8 @@
 // Asks every member for its condition, and judges the cluster's health from the answers. Gossip is not enough
 // for this, because it takes seconds to notice a member that has frozen or filled its disk.
 //
-// The question is a ClientTransfers request, which members of every release answer from memory. The
-// answer also names the members that its sender is cut off from. Releases up to 0.2.0 name none.
+// The question is a ClientTransfers request, which members answer from memory. The answer also names the
+// members that its sender is cut off from.
 //
 // All calls happen on the loop thread.
 #pragma once

@@ -11,8 +11,6 @@
 #include "node/bucket_declaration.h"
 #include "node/cluster_entry.h"
 #include "node/data_plane/life_metrics.h"
-#include "node/membership/older_forwarders.h"
-#include "node/membership/run_gate.h"
 #include "node/monitoring/serving.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
@@ -227,7 +225,6 @@ Status Node::enter_cluster(OpenedStore& opened) {
                                  .release = settings_.release,
                                  .backups = opened.backups,
                                  .labels = settings_.labels};
-  const bool has_old_reserve = opened.has_old_reserve;
   life_ = std::make_unique<Life>(environment_, identity_.node, settings_.options, settings_.life,
                                  std::move(opened), life_callbacks());
   traffic_ = std::make_unique<PeerTraffic>(
@@ -269,7 +266,7 @@ Status Node::enter_cluster(OpenedStore& opened) {
           .fill_open_use = [this](MemberTls& report) { security_.access().fill_open_use(report); }},
       settings_.first_members());
   request_counts_.by_bucket().set_buckets(ring()->buckets);
-  disk_space_.on_opened(*life_, space, has_old_reserve);
+  disk_space_.on_opened(*life_, space);
   member_->start([this](Status greeted) { on_greeted(std::move(greeted)); });
   return {};
 }
@@ -281,15 +278,7 @@ Life::Callbacks Node::life_callbacks() {
                                  const ClientReply& reply) { ports_.doors().answer(to, reply); },
           .send =
               [this](NodeId to, const PeerMessage& message) {
-                if (lifecycle_.has_ended()) return;
-                if (member_ != nullptr &&
-                    must_withhold_run(to, message, life_->ring().description(), member_->greetings()))
-                  return;
-                const std::optional<PeerMessage> replacement =
-                    member_ == nullptr ? std::nullopt
-                                       : reply_for_older_forwarder(to, message, life_->ring().description(),
-                                                                   member_->greetings());
-                traffic_->send(to, replacement ? *replacement : message);
+                if (!lifecycle_.has_ended()) traffic_->send(to, message);
               },
           .gossip =
               [this](GossipMessage message) {

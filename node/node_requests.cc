@@ -10,7 +10,6 @@
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
 #include "base/text.h"
-#include "replication/coordinator/stamp_draft.h"
 
 namespace ringkv {
 namespace {
@@ -76,29 +75,10 @@ size_t bytes_held_by(const Request& request) {
   return bytes;
 }
 
-bool has_feature_for(const ClientPut& put, const RingDescription& ring) {
-  return put.traits().feature == nullptr || ring.features.contains(put.traits().feature);
-}
-
-// Returns FORBIDDEN if the request needs a feature that the ring doesn't record, and a member is known to
-// lack it. A backup then writes an older format, and a restore sends single keys.
-Status check_unrecorded_feature(const ClientRequest& request, const RingDescription& ring,
-                                const ClusterGreetings& greetings) {
-  const auto check_all_have = [&](const char* feature, std::string_view lack) -> Status {
-    for (const Member& one : ring.members) {
-      const Features* features = greetings.features_of(one);
-      if (features == nullptr || one.lost || features->contains(feature)) continue;
-      return forbidden(cat(one.name, " runs a release before ", lack));
-    }
-    return {};
-  };
-  const auto* scan = std::get_if<ClientScan>(&request.body);
-  bool needs_fingerprints = scan != nullptr && scan->selection() != nullptr;
-  if (planted(Plant::kFingerprintsWithoutFeature)) needs_fingerprints = false;
-  if (needs_fingerprints) return check_all_have(kFingerprintsFeature, "0.6.0, which has no fingerprints");
-  const auto* put = std::get_if<ClientPut>(&request.body);
-  const bool needs_runs = put != nullptr && put->is_run();
-  return needs_runs ? check_all_have(kRunsFeature, "0.7.0, which has no bulk imports") : Status();
+bool is_ready_for(const ClientPut& put, const RingDescription& ring) {
+  const char* feature = put.traits().feature;
+  if (planted(Plant::kUpdateWithoutFeature)) feature = nullptr;
+  return ring.open && (feature == nullptr || ring.features.contains(feature));
 }
 
 }  // namespace
@@ -111,7 +91,7 @@ NodeRequests::NodeRequests(Environment& environment, Life& life, ClusterMember& 
       name_(parts.name),
       replies_(doors, life),
       admin_(environment, life, member, doors, std::move(parts), first_members),
-      waits_(environment.clock, life, member, doors, std::bind_front(&NodeRequests::route, this)),
+      waits_(environment.clock, life, doors, std::bind_front(&NodeRequests::route, this)),
       first_members_(first_members) {}
 
 void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
@@ -121,7 +101,7 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   // Nearly every put and get has nothing to wait for. It skips the steps below, each of which would move it.
   const RingDescription& ring = life_.ring().description();
   auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && !put->is_atomic() && !put->is_run() && ring.open && has_feature_for(*put, ring) &&
+  if (put != nullptr && !put->is_atomic() && !put->is_run() && is_ready_for(*put, ring) &&
       ring.find_bucket(put->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   auto* get = std::get_if<ClientGet>(&request.body);
@@ -137,9 +117,6 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
   const bool stays = holds_body<ClientFault>(request.body) || holds_body<ClientSecurity>(request.body);
   const std::string* target = stays ? nullptr : target_of(request);
   if (target != nullptr && *target != name_) return hand_over(requester, std::move(request), deadline);
-  if (Status status = check_unrecorded_feature(request, ring, member_.greetings()); !status.ok())
-    return put != nullptr ? replies_.refuse_put(requester, std::move(status))
-                          : replies_.answer(requester, std::move(status));
   auto* scan = std::get_if<ClientScan>(&request.body);
   // The cut's own ring says which buckets exist.
   if (scan != nullptr && scan->reads_cut())
@@ -230,70 +207,26 @@ void NodeRequests::hand_over(const Requester& requester, ClientRequest&& request
 }
 
 void NodeRequests::take_put(const Requester& requester, ClientPut put, Time deadline) {
-  bool has_feature = has_feature_for(put, life_.ring().description());
-  if (planted(Plant::kUpdateWithoutFeature)) has_feature = true;
-  if (!has_feature) return take_first_update(requester, std::move(put), deadline);
-  if (life_.ring().description().open)
+  if (is_ready_for(put, life_.ring().description()))
     return life_.on_request(life_.arrival(requester, deadline), std::move(put));
   if (Status status = first_puts_.add({requester, std::move(put), deadline}); !status.ok())
     return replies_.refuse_put(requester, std::move(status));
   open_ring();
 }
 
-// The update is checked first, because a mistake must not record the feature and so prevent a downgrade.
-void NodeRequests::take_first_update(const Requester& requester, ClientPut put, Time deadline) {
-  Status status = check_put(life_.ring().description(), put).status();
-  if (status.ok()) status = check_encoding(put);
-  const char* feature = put.traits().feature;
-  if (status.ok()) status = first_updates_.add({requester, std::move(put), deadline});
-  if (!status.ok()) return replies_.refuse_put(requester, std::move(status));
-  if (features_being_recorded_.contains(feature)) return;
-  if (const Status voters = member_.check_voters_reachable(); !voters.ok())
-    return refuse_first_updates(take_waiting_for({feature}), voters);
-  features_being_recorded_.insert(feature);
-  member_.use_feature(feature, environment_.clock.now() + kOpenedWithin,
-                      [this, feature](const Status& recorded) {
-                        features_being_recorded_.erase(feature);
-                        if (!recorded.ok()) refuse_first_updates(take_waiting_for({feature}), recorded);
-                      });
-}
-
-std::deque<FirstPuts::Waiting> NodeRequests::take_waiting_for(const Features& features) {
-  return first_updates_.take_if(
-      [&features](const FirstPuts::Waiting& one) { return features.contains(one.put.traits().feature); });
-}
-
-void NodeRequests::refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why) {
-  // It may be unknown whether the ring has changed, but the updates have certainly not been applied.
-  const StatusCode code = why.code() == StatusCode::kForbidden ? why.code() : StatusCode::kUnavailable;
-  for (const FirstPuts::Waiting& waiting : updates) {
-    if (waiting.put.is_atomic()) {
-      const Status refused(code, cat("nothing was written, because the first atomic write of a cluster must "
-                                     "be recorded in its ring: ",
-                                     why.message()));
-      replies_.refuse_put(waiting.requester, refused.with_reason(StatusReason::kAtomicUnsupported));
-      continue;
-    }
-    replies_.refuse_put(
-        waiting.requester,
-        {code, cat("key ", display_key(waiting.put.key),
-                   waiting.put.traits().has_results() ? " was not updated" : " was not imported",
-                   ", because the first ", waiting.put.traits().name,
-                   " of a cluster must be recorded in its ring: ", why.message())});
-  }
-}
-
 // Each answer may admit another request.
 void NodeRequests::refuse_waiting(std::string_view reason) {
-  while (!first_puts_.empty() || !first_updates_.empty()) {
-    refuse_first_puts(first_puts_.take(), reason);
-    refuse_first_updates(first_updates_.take(), unavailable(std::string(reason)));
-  }
+  while (!first_puts_.empty()) refuse_first_puts(first_puts_.take(), reason);
 }
 
 // If a founder acknowledged a put before the others have joined, its disk would be the only copy.
+// Like every change of the ring, this one also adds the standard features.
 void NodeRequests::open_ring() {
   if (first_puts_.empty() || opening_ring_ || lacks_members()) return;
+  if (life_.ring().description().open) {
+    if (const Status voters = member_.check_voters_reachable(); !voters.ok())
+      return refuse_first_puts(first_puts_.take(), voters.message());
+  }
   opening_ring_ = true;
   member_.change_ring(opened(), environment_.clock.now() + kOpenedWithin, [this](const Status& status) {
     opening_ring_ = false;
@@ -303,11 +236,14 @@ void NodeRequests::open_ring() {
 
 void NodeRequests::refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason) {
   if (puts.empty()) return;
-  const std::string need = lacks_members()
-                               ? cat("the cluster accepts its first put when ", first_members_.expected,
-                                     " nodes have joined (--bootstrap-expect), and it has ",
-                                     life_.ring().description().members.size())
-                               : "the first put into a new cluster needs a majority of the voters";
+  const RingDescription& ring = life_.ring().description();
+  std::string need = "the first put into a new cluster needs a majority of the voters";
+  if (ring.open) {
+    need = "a majority of the voters must first record the cluster's upgrade in the ring";
+  } else if (lacks_members()) {
+    need = cat("the cluster accepts its first put when ", first_members_.expected,
+               " nodes have joined (--bootstrap-expect), and it has ", ring.members.size());
+  }
   for (const FirstPuts::Waiting& waiting : puts) {
     replies_.refuse_put(waiting.requester, unavailable(cat("key ", display_key(waiting.put.key),
                                                            " was not stored: ", need, " (", reason, ")")));
@@ -330,20 +266,18 @@ void NodeRequests::take_first_read(const Requester& requester, Request request, 
 }
 
 void NodeRequests::on_ring() {
-  for (FirstPuts::Waiting& waiting : take_waiting_for(life_.ring().description().features))
-    take_put(waiting.requester, std::move(waiting.put), waiting.deadline);
-  if (!life_.ring().description().open || first_puts_.empty()) return;
-  for (FirstPuts::Waiting& waiting : first_puts_.take())
+  const auto is_ready = [this](const FirstPuts::Waiting& one) {
+    return is_ready_for(one.put, life_.ring().description());
+  };
+  for (FirstPuts::Waiting& waiting : first_puts_.take_if(is_ready))
     life_.on_request(life_.arrival(waiting.requester, waiting.deadline), std::move(waiting.put));
 }
 
 void NodeRequests::on_tick(Time now) {
   admin_.on_tick(now);
-  if (!first_updates_.empty())
-    refuse_first_updates(first_updates_.take_expired(now), unavailable("timed out"));
   if (first_puts_.empty()) return;
   refuse_first_puts(first_puts_.take_expired(now), "timed out");
-  if (!life_.ring().description().open) open_ring();
+  open_ring();
 }
 
 }  // namespace ringkv

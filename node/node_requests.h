@@ -33,8 +33,8 @@ class NodeRequests {
   void on_ring();
   void on_tick(Time now);
   // True if no request waits here for a tick.
-  bool is_idle() const { return first_puts_.empty() && first_updates_.empty() && admin_.is_idle(); }
-  // Refuses the puts that wait for the ring to open, and the updates that wait for their feature.
+  bool is_idle() const { return first_puts_.empty() && admin_.is_idle(); }
+  // Refuses the puts that wait for a change of the ring.
   void refuse_waiting(std::string_view reason);
 
  private:
@@ -47,9 +47,6 @@ class NodeRequests {
   void call_roll(RollCall::Read read);
   void hand_over(const Requester& requester, ClientRequest&& request, Time deadline);
   void take_put(const Requester& requester, ClientPut put, Time deadline);
-  void take_first_update(const Requester& requester, ClientPut put, Time deadline);
-  void refuse_first_updates(const std::deque<FirstPuts::Waiting>& updates, const Status& why);
-  std::deque<FirstPuts::Waiting> take_waiting_for(const Features& features);
   bool lacks_members() const { return first_members_.lacks_expected(life_.ring().description()); }
   void open_ring();
   void refuse_first_puts(const std::deque<FirstPuts::Waiting>& puts, std::string_view reason);
@@ -66,9 +63,6 @@ class NodeRequests {
   const FirstMembers first_members_;
   FirstPuts first_puts_;
   bool opening_ring_ = false;
-  // These updates wait until the ring records that all members support the feature that they need.
-  FirstPuts first_updates_;
-  Features features_being_recorded_;
 };
 
 }  // namespace ringkv

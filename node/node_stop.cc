@@ -13,7 +13,7 @@ namespace {
 
 // Clients get this long to hear of a stop, so that their last requests are not lost.
 constexpr Duration kHandoverMin = std::chrono::milliseconds(50);
-// A member that is frozen, or runs a release before 0.4.0, never confirms a handover.
+// A member that is frozen never confirms a handover.
 constexpr Duration kHandoverMax = std::chrono::seconds(2);
 
 }  // namespace

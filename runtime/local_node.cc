@@ -57,13 +57,9 @@ Address read_port_address(const std::filesystem::path& directory, const std::str
   return text.ok() ? decode_named_lines(*text)["port-" + port] : Address();
 }
 
-// A node before release 0.6.0 doesn't lock LOCAL, but RocksDB locks a file of its own.
 bool is_node_running_in(const std::filesystem::path& directory) {
-  const auto is_locked = [&directory](const char* name) {
-    const FileDescriptor file = FileDescriptor::open(directory / name, O_RDONLY);
-    return file && is_byte_locked(file.number(), 0);
-  };
-  return is_locked("LOCAL") || is_locked("db/LOCK");
+  const FileDescriptor file = FileDescriptor::open(directory / "LOCAL", O_RDONLY);
+  return file && is_byte_locked(file.number(), 0);
 }
 
 }  // namespace ringkv

@@ -150,6 +150,7 @@ class RecordStore {
   void raise_floors(const std::vector<Partition>& partitions, const Floor& floor);  // in order
   // By what another node claims of a limited partition, as far as the floor reaches to where that begins.
   void extend_floor(Partition partition, const FloorTail& tail);
+  // Only tests call this function, to build the stores in which earlier releases have closed boots.
   void close_lives(const std::vector<Actor>& ended);
   // Of a partition that isn't owned: lives that are closed from now on don't count there.
   void leave_out_of_closing(Partition partition);

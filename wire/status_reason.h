@@ -1,10 +1,7 @@
 // Carries the code and the reason of a failure in the Status messages of both protocols.
 //
-// A node always sets the reason, even to zero. Releases 0.1.0 and 0.2.0 lack it, and they drop it when they
-// pass a failure on. Only then is the reason taken from the message, and no other code looks at their words.
-//
-// Those releases also refuse a code that they don't know. CONDITION_FAILED therefore travels as
-// INVALID_ARGUMENT, with the exact code in a field of its own.
+// Release 0.7.0 refuses the code CONDITION_FAILED. That code therefore travels as INVALID_ARGUMENT, with the
+// exact code in a field of its own.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +16,6 @@ uint32_t reason_to_send(const Status& status);
 
 // Returns `received` with the reason of that number. A number of a later release gives no reason.
 Status with_reason_from_number(const Status& received, uint32_t number);
-
-// Returns `received` with the reason that its message implies, if there is one.
-Status with_reason_from_message(const Status& received);
 
 // Fills all fields of a Protobuf Status but its message. `body` may have been used before.
 template <class Body>
@@ -42,8 +36,7 @@ Status with_details_from(const Body& body, Status received) {
       body.exact_code() == static_cast<uint32_t>(StatusCode::kConditionFailed))
     received = condition_failed(received.message(), body.revision());
   if (body.entry() != 0) received = received.with_index(body.entry() - 1);
-  return body.has_reason() ? with_reason_from_number(received, body.reason())
-                           : with_reason_from_message(received);
+  return with_reason_from_number(received, body.reason());
 }
 
 }  // namespace ringkv

@@ -204,11 +204,11 @@ Manifest manifest_from(const ParsedJson& json) {
   return manifest;
 }
 
-}  // namespace
-
 bool needs_second_format(const BucketInfo& bucket) {
   return !bucket.separator.empty() || is_consistent(bucket) || bucket.scope == Scope::kLocal;
 }
+
+}  // namespace
 
 uint32_t Manifest::format() const {
   if (has_fingerprints) return kThirdFormat;
@@ -243,7 +243,6 @@ std::string encode_manifest(const Manifest& manifest) {
   json["slices"] = Json::array();
   for (const auto& [index, slice] : manifest.slices)
     json["slices"].push_back(slice_document(index, slice, format));
-  if (format < kThirdFormat) json["partition_digests"] = Json::array();  // Releases up to 0.5.0 demand it.
   return one_line(json) + '\n';
 }
 

@@ -20,7 +20,6 @@ inline constexpr uint32_t kFirstFormat = 1;
 inline constexpr uint32_t kSecondFormat = 2;  // It adds ordered, consistent and local buckets.
 inline constexpr uint32_t kThirdFormat = 3;   // It has fingerprints, and is compressed with zstd.
 inline constexpr uint32_t kNewestFormat = kThirdFormat;
-bool needs_second_format(const BucketInfo& bucket);
 
 inline constexpr size_t kManifestBytesMax = size_t{8} << 20;
 
@@ -75,7 +74,7 @@ struct Manifest {
   std::string sha256 = {};
   uint64_t bytes = 0;
 
-  // Without fingerprints, it is the lowest that can describe the buckets, so that older releases read it.
+  // Without fingerprints, it is the lowest that can describe the buckets.
   uint32_t format() const;
 };
 

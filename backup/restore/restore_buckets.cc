@@ -114,13 +114,6 @@ Result<BucketPlan> plan_buckets(const Manifest& manifest, const Selection& selec
     Indexes added = indexes_that_fit(bucket, existing->settings.indexes, indexes, plan);
     if (!added.empty()) plan.indexes_to_add[bucket.name] = std::move(added);
   }
-  // A cluster with an older member refuses an indexed, limited, ordered, consistent or local bucket. Nothing
-  // must have changed by then.
-  std::stable_partition(plan.to_create.begin(), plan.to_create.end(), needs_second_format);
-  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
-                        [](const BucketInfo& bucket) { return bucket.max_bytes != 0; });
-  std::stable_partition(plan.to_create.begin(), plan.to_create.end(),
-                        [](const BucketInfo& bucket) { return !bucket.indexes.empty(); });
   return plan;
 }
 

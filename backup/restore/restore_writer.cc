@@ -98,9 +98,8 @@ bool RestoreWriter::is_read_by_get(const KeyJob& job) const {
 
 // The journal must learn when a partial key is complete, and only single keys tell it.
 bool RestoreWriter::may_join_run(const KeyJob& job) const {
-  return takes_runs_ && !options_.dry_run && job.action != RestoreAction::kDelete &&
-         job.bytes <= kKeyInRunBytesMax && !is_consistent(job) &&
-         !journal_.is_partial(job.key.bucket, job.key.whole.key);
+  return !options_.dry_run && job.action != RestoreAction::kDelete && job.bytes <= kKeyInRunBytesMax &&
+         !is_consistent(job) && !journal_.is_partial(job.key.bucket, job.key.whole.key);
 }
 
 // Returns the time that so many bytes take at the rate.
@@ -280,7 +279,6 @@ BulkStep RestoreWriter::on_answer(RunJob& run, const Result<Found>& answer, bool
   const StatusCode code = answer.status().code();
   const bool deserves_another_try = code == StatusCode::kOverloaded || run.on_failure(answer.status());
   if (may_repeat && deserves_another_try && !has_given_up()) return BulkStep::kRepeat;
-  if (code == StatusCode::kForbidden) takes_runs_ = false;
   queue_singles(run.take_singles());
   return BulkStep::kDone;
 }

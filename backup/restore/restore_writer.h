@@ -96,7 +96,6 @@ class RestoreWriter {
   // These wait for room in the window. A failed run must not put all its keys in flight at once.
   std::deque<KeyJob> singles_;
   Clock::time_point paid_until_;  // when the rate allows the next key
-  bool takes_runs_ = true;        // until the cluster has said otherwise
   bool is_forbidden_ = false;
   uint64_t unconfirmed_ = 0;
 };

@@ -60,7 +60,6 @@ const ExportOptions& RunJob::next_export() {
              .limit = static_cast<uint32_t>(2 * keys_.size()),
              .values = std::any_of(keys_.begin(), keys_.end(), compares),
              .all_acknowledged = true,
-             .allow_ordered = true,
              .first_key = first.whole.key};
   return export_;
 }

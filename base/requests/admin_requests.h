@@ -20,17 +20,21 @@ namespace ringkv {
 struct ClientStatus {
   bool check_health = false;  // see Admin::checked_status()
 
-  static constexpr RequestTraits kTraits{
-      .name = "status", .effect = Effect::kRead, .role = Role::kMonitor, .wire = {7, WireContent::kFields}};
-  static void fields(auto& self, auto field) { field(self.check_health, {1}); }
+  static constexpr RequestTraits kTraits{.name = "status",
+                                         .effect = Effect::kRead,
+                                         .role = Role::kMonitor,
+                                         .wire = {.field = 7, .content = WireContent::kFields}};
+  static void fields(auto& self, auto field) { field(self.check_health, {.number = 1}); }
 };
 
 struct ClientRing {
   bool owners = false;
 
-  static constexpr RequestTraits kTraits{
-      .name = "ring", .effect = Effect::kRead, .role = Role::kMonitor, .wire = {8, WireContent::kFields}};
-  static void fields(auto& self, auto field) { field(self.owners, {1}); }
+  static constexpr RequestTraits kTraits{.name = "ring",
+                                         .effect = Effect::kRead,
+                                         .role = Role::kMonitor,
+                                         .wire = {.field = 8, .content = WireContent::kFields}};
+  static void fields(auto& self, auto field) { field(self.owners, {.number = 1}); }
 };
 
 struct ClientStatistics {
@@ -41,10 +45,10 @@ struct ClientStatistics {
                                          .effect = Effect::kRead,
                                          .role = Role::kMonitor,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {9, WireContent::kFields}};
+                                         .wire = {.field = 9, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.reset_latencies, {1});
-    field(self.node, {2});
+    field(self.reset_latencies, {.number = 1});
+    field(self.node, {.number = 2});
   }
 };
 
@@ -52,7 +56,7 @@ struct ClientBuckets {
   static constexpr RequestTraits kTraits{.name = "bucket-list",
                                          .effect = Effect::kRead,
                                          .role = Role::kMonitor,
-                                         .wire = {10, WireContent::kFields}};
+                                         .wire = {.field = 10, .content = WireContent::kFields}};
 };
 
 // What a client needs to go to the right node at once.
@@ -62,17 +66,19 @@ struct ClientRouting {
   SiteNumber site = kNoSite;
   std::string site_name = {};
 
-  static constexpr RequestTraits kTraits{
-      .name = "routing", .effect = Effect::kRead, .role = Role::kNone, .wire = {13, WireContent::kFields}};
+  static constexpr RequestTraits kTraits{.name = "routing",
+                                         .effect = Effect::kRead,
+                                         .role = Role::kNone,
+                                         .wire = {.field = 13, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.site, {1});
-    field(self.site_name, {2});
+    field(self.site, {.number = 1});
+    field(self.site_name, {.number = 2});
   }
 };
 
 // Only on nodes that were started for it.
 struct ClientFault {
-  // The disk faults are for the node asked. They are never forwarded, so older members never see them.
+  // The disk faults are for the node asked. They are never forwarded.
   enum class Kind : uint8_t {
     kDrop,
     kDelay,
@@ -93,12 +99,12 @@ struct ClientFault {
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {14, WireContent::kFields}};
+                                         .wire = {.field = 14, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.kind, {1});
-    field(self.peer, {2});
-    field(self.delay_ms, {3});
-    field(self.offset_ms, {4, "", reports::Form::kSigned});
+    field(self.kind, {.number = 1});
+    field(self.peer, {.number = 2});
+    field(self.delay_ms, {.number = 3});
+    field(self.offset_ms, {.number = 4, .form = reports::Form::kSigned});
   }
 };
 
@@ -109,7 +115,7 @@ struct ClientCreateBucket {
   static constexpr RequestTraits kTraits{.name = "bucket-create",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {11, WireContent::kOnlyField}};
+                                         .wire = {.field = 11, .content = WireContent::kOnlyField}};
   static void fields(auto& self, auto field) { field(self.bucket, {}); }
 };
 
@@ -120,15 +126,15 @@ struct ClientChangeBucket {
   static constexpr RequestTraits kTraits{.name = "bucket-set",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {12, WireContent::kFields}};
+                                         .wire = {.field = 12, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.name, {1});
-    field(self.change.r, {2});
-    field(self.change.w, {3});
-    field(self.change.ttl_ms, {4});
-    field(self.change.scope, {5});
-    field(self.change.max_bytes, {6});
-    field(self.change.indexes, {7});
+    field(self.name, {.number = 1});
+    field(self.change.r, {.number = 2});
+    field(self.change.w, {.number = 3});
+    field(self.change.ttl_ms, {.number = 4});
+    field(self.change.scope, {.number = 5});
+    field(self.change.max_bytes, {.number = 6});
+    field(self.change.indexes, {.number = 7});
   }
 };
 
@@ -138,7 +144,7 @@ struct ClientDropBucket {
   static constexpr RequestTraits kTraits{.name = "bucket-drop",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {30, WireContent::kOnlyField}};
+                                         .wire = {.field = 30, .content = WireContent::kOnlyField}};
   static void fields(auto& self, auto field) { field(self.name, {}); }
 };
 
@@ -151,7 +157,7 @@ struct ClientHints {
                                          .role = Role::kMonitor,
                                          .served_by = ServedBy::kConvergence,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {15, WireContent::kNode}};
+                                         .wire = {.field = 15, .content = WireContent::kNode}};
 };
 
 struct ClientLag {
@@ -162,7 +168,7 @@ struct ClientLag {
                                          .role = Role::kMonitor,
                                          .served_by = ServedBy::kConvergence,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {16, WireContent::kNode}};
+                                         .wire = {.field = 16, .content = WireContent::kNode}};
 };
 
 struct ClientTransfers {
@@ -173,7 +179,7 @@ struct ClientTransfers {
                                          .role = Role::kMonitor,
                                          .served_by = ServedBy::kConvergence,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {25, WireContent::kNode}};
+                                         .wire = {.field = 25, .content = WireContent::kNode}};
 };
 
 // For all members.
@@ -183,7 +189,7 @@ struct ClientThrottle {
   static constexpr RequestTraits kTraits{.name = "throttle",
                                          .effect = Effect::kRepeatable,
                                          .role = Role::kAdmin,
-                                         .wire = {26, WireContent::kOnlyField},
+                                         .wire = {.field = 26, .content = WireContent::kOnlyField},
                                          .route = "PUT /v1/throttle"};
   static void fields(auto& self, auto field) {
     field(self.bytes_per_second, {.json = "rate", .form = reports::Form::kAutoIfZero});
@@ -201,12 +207,12 @@ struct ClientRepair {
                                          .role = Role::kAdmin,
                                          .served_by = ServedBy::kConvergence,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {17, WireContent::kFields},
+                                         .wire = {.field = 17, .content = WireContent::kFields},
                                          .route = "POST /v1/repair"};
   static void fields(auto& self, auto field) {
-    field(self.node, {1});
-    field(self.partition, {2});
-    field(self.accept_loss, {3});
+    field(self.node, {.number = 1});
+    field(self.partition, {.number = 2});
+    field(self.accept_loss, {.number = 3});
   }
 };
 
@@ -219,7 +225,7 @@ struct ClientPurge {
                                          .role = Role::kAdmin,
                                          .served_by = ServedBy::kConvergence,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {18, WireContent::kNode},
+                                         .wire = {.field = 18, .content = WireContent::kNode},
                                          .route = "POST /v1/purge"};
 };
 
@@ -231,7 +237,7 @@ struct ClientCompact {
       .effect = Effect::kRepeatable,
       .role = Role::kAdmin,
       .forwarding = Forwarding::kToNamedNode,
-      .wire = {31, WireContent::kTrue, ComesWith::kPurge, "0.2.0", "can't compact"}};
+      .wire = {.field = 31, .content = WireContent::kTrue, .node_field = 18}};
 };
 
 struct ClientScrub {
@@ -241,16 +247,17 @@ struct ClientScrub {
   bool continues = false;  // NOT_FOUND if the node doesn't know the id
 
   using Report = ScrubReport;
-  static constexpr RequestTraits kTraits{.name = "scrub",
-                                         .effect = Effect::kRepeatable,
-                                         .role = Role::kAdmin,
-                                         .served_by = ServedBy::kConvergence,
-                                         .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {19, WireContent::kNode},
-                                         .route = "POST /v1/scrub"};
+  static constexpr RequestTraits kTraits{
+      .name = "scrub",
+      .effect = Effect::kRepeatable,
+      .role = Role::kAdmin,
+      .served_by = ServedBy::kConvergence,
+      .forwarding = Forwarding::kToNamedNode,
+      .wire = {.field = 60, .content = WireContent::kFields, .node_field = 15},
+      .route = "POST /v1/scrub"};
   static void fields(auto& self, auto field) {
-    field(self.id, {1, "", reports::Form::kHex});
-    field(self.continues, {2});
+    field(self.id, {.number = 1, .form = reports::Form::kHex});
+    field(self.continues, {.number = 2});
   }
 };
 
@@ -258,12 +265,11 @@ struct ClientScrub {
 struct ClientPauseTasks {
   bool pause = true;  // Otherwise it ends a pause.
 
-  static constexpr RequestTraits kTraits{
-      .name = "tasks-pause",
-      .effect = Effect::kRepeatable,
-      .role = Role::kAdmin,
-      .wire = {61, WireContent::kOnlyField, ComesWith::kRouting, "0.6.0", "can't pause its tasks"},
-      .route = "POST /v1/tasks/pause"};
+  static constexpr RequestTraits kTraits{.name = "tasks-pause",
+                                         .effect = Effect::kRepeatable,
+                                         .role = Role::kAdmin,
+                                         .wire = {.field = 61, .content = WireContent::kOnlyField},
+                                         .route = "POST /v1/tasks/pause"};
   static void fields(auto& self, auto field) { field(self.pause, {}); }
 };
 
@@ -274,7 +280,7 @@ struct ClientPartitionSizes {
                                          .effect = Effect::kRead,
                                          .role = Role::kMonitor,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {20, WireContent::kNode}};
+                                         .wire = {.field = 20, .content = WireContent::kNode}};
 };
 
 struct ClientHistory {
@@ -285,7 +291,7 @@ struct ClientHistory {
       .effect = Effect::kRead,
       .role = Role::kMonitor,
       .forwarding = Forwarding::kToNamedNode,
-      .wire = {32, WireContent::kTrue, ComesWith::kHints, "0.2.0", "keeps no history"}};
+      .wire = {.field = 32, .content = WireContent::kTrue, .node_field = 15}};
 };
 
 // The node that a client asks narrows the buckets to those that the client may read.
@@ -299,10 +305,10 @@ struct ClientHotKeys {
       .effect = Effect::kRead,
       .role = Role::kRead,
       .forwarding = Forwarding::kToNamedNode,
-      .wire = {37, WireContent::kFields, ComesWith::kHints, "0.2.0", "does not count hot keys"}};
+      .wire = {.field = 37, .content = WireContent::kFields, .node_field = 15}};
   static void fields(auto& self, auto field) {
-    field(self.all_buckets, {1});
-    field(self.buckets, {2});
+    field(self.all_buckets, {.number = 1});
+    field(self.buckets, {.number = 2});
   }
 };
 
@@ -318,11 +324,11 @@ struct ClientSlowRequests {
       .effect = Effect::kRead,
       .role = Role::kNone,
       .forwarding = Forwarding::kToNamedNode,
-      .wire = {51, WireContent::kFields, ComesWith::kHints, "0.4.0", "records no slow requests"}};
+      .wire = {.field = 51, .content = WireContent::kFields, .node_field = 15}};
   static void fields(auto& self, auto field) {
-    field(self.token, {1, "", reports::Form::kHex});
-    field(self.all_keys, {2});
-    field(self.readable_buckets, {3});
+    field(self.token, {.number = 1, .form = reports::Form::kHex});
+    field(self.all_keys, {.number = 2});
+    field(self.readable_buckets, {.number = 3});
   }
 };
 
@@ -331,7 +337,6 @@ struct ClientSurvey {
   std::string node = {};
   std::string bucket = {};
   bool all_buckets = true;
-  bool digests = false;
   uint64_t finished_backup_ms = 0;  // If not zero, a backup that began then has finished.
   bool had_moment = false;          // These two describe that backup. Both are false if it wanted no moment.
   bool missed_moment = false;
@@ -344,15 +349,15 @@ struct ClientSurvey {
       .effect = Effect::kRead,
       .role = Role::kRead,
       .forwarding = Forwarding::kToNamedNode,
-      .wire = {36, WireContent::kFields, ComesWith::kHints, "0.2.0", "has no backups"}};
+      .wire = {.field = 36, .content = WireContent::kFields, .node_field = 15}};
   static void fields(auto& self, auto field) {
-    field(self.bucket, {1});
-    field(self.all_buckets, {2});
-    field(self.digests, {3});
-    field(self.finished_backup_ms, {4});
-    field(self.had_moment, {5});
-    field(self.missed_moment, {6});
-    field(self.begins_backup, {7});
+    field(self.bucket, {.number = 1});
+    field(self.all_buckets, {.number = 2});
+    // Release 0.7.0 uses the number 3.
+    field(self.finished_backup_ms, {.number = 4});
+    field(self.had_moment, {.number = 5});
+    field(self.missed_moment, {.number = 6});
+    field(self.begins_backup, {.number = 7});
   }
 };
 
@@ -364,16 +369,15 @@ struct ClientCut {
   std::string node = {};  // the keeper; empty: the node asked
   uint64_t id = 0;        // for kRenew and kDrop
 
-  static constexpr RequestTraits kTraits{
-      .name = "cut",
-      .effect = Effect::kRepeatable,
-      .role = Role::kRead,
-      .forwarding = Forwarding::kToNamedNode,
-      .wire = {55, WireContent::kFields, ComesWith::kRouting, "0.5.0", "can't read one moment"}};
+  static constexpr RequestTraits kTraits{.name = "cut",
+                                         .effect = Effect::kRepeatable,
+                                         .role = Role::kRead,
+                                         .forwarding = Forwarding::kToNamedNode,
+                                         .wire = {.field = 55, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.action, {1});
-    field(self.node, {2});
-    field(self.id, {3, "", reports::Form::kHex});
+    field(self.action, {.number = 1});
+    field(self.node, {.number = 2});
+    field(self.id, {.number = 3, .form = reports::Form::kHex});
   }
 };
 
@@ -391,15 +395,17 @@ struct ClientPlanShow {
   static constexpr RequestTraits kTraits{.name = "plan-show",
                                          .effect = Effect::kRead,
                                          .role = Role::kMonitor,
-                                         .wire = {21, WireContent::kFields}};
+                                         .wire = {.field = 21, .content = WireContent::kFields}};
 };
 
 struct ClientPlan {
   std::vector<PlanStep> steps;
 
-  static constexpr RequestTraits kTraits{
-      .name = "plan", .effect = Effect::kChange, .role = Role::kAdmin, .wire = {22, WireContent::kFields}};
-  static void fields(auto& self, auto field) { field(self.steps, {1}); }
+  static constexpr RequestTraits kTraits{.name = "plan",
+                                         .effect = Effect::kChange,
+                                         .role = Role::kAdmin,
+                                         .wire = {.field = 22, .content = WireContent::kFields}};
+  static void fields(auto& self, auto field) { field(self.steps, {.number = 1}); }
 };
 
 struct ClientCommitPlan {
@@ -409,10 +415,10 @@ struct ClientCommitPlan {
   static constexpr RequestTraits kTraits{.name = "plan-commit",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {23, WireContent::kFields}};
+                                         .wire = {.field = 23, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.epoch, {1});
-    field(self.commit_id, {2, "", reports::Form::kHex});
+    field(self.epoch, {.number = 1});
+    field(self.commit_id, {.number = 2, .form = reports::Form::kHex});
   }
 };
 
@@ -422,22 +428,21 @@ struct ClientCancelPlan {
   static constexpr RequestTraits kTraits{.name = "plan-cancel",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {24, WireContent::kFields}};
-  static void fields(auto& self, auto field) { field(self.epoch, {1}); }
+                                         .wire = {.field = 24, .content = WireContent::kFields}};
+  static void fields(auto& self, auto field) { field(self.epoch, {.number = 1}); }
 };
 
 struct ClientRenameSite {
   std::string name;
   std::string new_name;
 
-  static constexpr RequestTraits kTraits{
-      .name = "site-rename",
-      .effect = Effect::kChange,
-      .role = Role::kAdmin,
-      .wire = {47, WireContent::kFields, ComesWith::kRouting, "0.3.0", "has no sites"}};
+  static constexpr RequestTraits kTraits{.name = "site-rename",
+                                         .effect = Effect::kChange,
+                                         .role = Role::kAdmin,
+                                         .wire = {.field = 47, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.name, {1});
-    field(self.new_name, {2});
+    field(self.name, {.number = 1});
+    field(self.new_name, {.number = 2});
   }
 };
 
@@ -448,10 +453,10 @@ struct ClientForceRing {
   static constexpr RequestTraits kTraits{.name = "ring-force",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {40, WireContent::kFields}};
+                                         .wire = {.field = 40, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.lost, {1});
-    field(self.apply, {2});
+    field(self.lost, {.number = 1});
+    field(self.apply, {.number = 2});
   }
 };
 
@@ -465,7 +470,7 @@ struct RoutingTable {
   std::string description;  // the ring description, encoded
   std::vector<ClientAddress> addresses;
   std::map<std::string, char> separators = {};  // of the ordered buckets, by name
-  // The description has only this site's members and table. Releases before 0.3.0 leave these three empty.
+  // The description has only this site's members and table.
   SiteNumber site = kNoSite;
   uint32_t copies = 0;  // of each key, in all sites together
   std::vector<std::string> local_buckets = {};
@@ -520,8 +525,8 @@ struct HistoryReport {
   uint64_t age_ms = 0;                 // how long ago the last sample ended
   uint64_t disk_free_bytes = 0;
   uint64_t disk_reserve_bytes = 0;
-  std::vector<LoggedWarning> warnings = {};   // newest first
-  std::optional<ProcessReport> process = {};  // since release 0.4.0
+  std::vector<LoggedWarning> warnings = {};  // newest first
+  std::optional<ProcessReport> process = {};
 };
 
 }  // namespace ringkv

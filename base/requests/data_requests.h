@@ -18,7 +18,7 @@
 
 namespace ringkv {
 
-// The scope that a client has asked for. A ring without the feature `sites` ignores it, as older releases do.
+// The scope that a client has asked for. A ring without the feature `sites` ignores it.
 struct AskedScope {
   std::optional<Scope> scope = {};  // nothing: the bucket's
   SiteNumber site = kNoSite;        // The client's site. kNoSite means that of the node which it asks.
@@ -86,7 +86,7 @@ struct ClientGet {
   // Only within a node. The reply is an ExistsAnswer, and its `outcome` is that of one Operation::read().
   bool joined = false;
   // A long context that the client remembers of the key. The reply's `seen` is the same context without the
-  // entries that its marks cover. Releases before 0.3.0 ignore it.
+  // entries that its marks cover.
   std::string seen = {};
   // Only within a node. The get waits for its confirmation even if r is below a majority.
   bool wants_confirmation = false;
@@ -106,14 +106,12 @@ struct ExportRange {
   uint64_t first_token = 0;
   uint64_t last_token = 0;
   bool all_acknowledged = false;
-  bool allow_ordered = false;
   // Nodes use it only for an ordered bucket. The client drops the keys below it from the other pages.
   std::string first_key = {};
-  bool knows_consistent_buckets = true;  // It is false only in a request of a client before 0.3.0.
-  uint64_t cut = 0;                      // If not zero, the export reads this cut (see CutReport).
-  std::string keeper = {};               // of that cut
-  bool salvage = false;                  // as in ExportOptions
-  SharedSelection selection = {};        // With it, the reply holds a SelectedPage.
+  uint64_t cut = 0;                // If not zero, the export reads this cut (see CutReport).
+  std::string keeper = {};         // of that cut
+  bool salvage = false;            // as in ExportOptions
+  SharedSelection selection = {};  // With it, the reply holds a SelectedPage.
 };
 
 struct ClientScan {
@@ -147,8 +145,7 @@ size_t bytes_of(const ClientScan& scan);
 
 struct EncodedExport {
   std::string bytes;  // base/requests/whole_key_codec.h
-  uint64_t cut = 0;  // The page is from this cut. An older release ignores ExportRange::cut, and leaves it 0.
-  std::vector<Partition> partitions_with_intents = {};  // only in a cut; in order
+  uint64_t cut = 0;   // The page is from this cut. Clients of release 0.7.0 check that.
 };
 
 // These two inspect the copies of a key. Their answers are reports.
@@ -161,11 +158,11 @@ struct ClientLocalGet {
                                          .effect = Effect::kRead,
                                          .role = Role::kRead,
                                          .served_by = ServedBy::kCoordinator,
-                                         .wire = {5, WireContent::kFields}};
+                                         .wire = {.field = 5, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.node, {1});
-    field(self.bucket, {2});
-    field(self.key, {3});
+    field(self.node, {.number = 1});
+    field(self.bucket, {.number = 2});
+    field(self.key, {.number = 3});
   }
 };
 
@@ -177,10 +174,10 @@ struct ClientExplain {
                                          .effect = Effect::kRead,
                                          .role = Role::kRead,
                                          .served_by = ServedBy::kCoordinator,
-                                         .wire = {6, WireContent::kFields}};
+                                         .wire = {.field = 6, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.bucket, {1});
-    field(self.key, {2});
+    field(self.bucket, {.number = 1});
+    field(self.key, {.number = 2});
   }
 };
 

@@ -13,7 +13,7 @@
 namespace ringkv {
 
 // Operation::value holds the program, and the bytes of the result's value hold its reply. The public API has
-// no such kind. Releases before 0.3.0 refuse an update that has one.
+// no such kind.
 inline constexpr auto kProgramOperation = static_cast<Operation::Kind>(11);
 
 inline constexpr uint32_t kNearlyFullPercent = 80;

@@ -542,8 +542,7 @@ struct Fields<Survey> {
     field(&Survey::partitions, {5, "partitions"});
     field(&Survey::buckets, {6, "buckets"});
     field(&Survey::members, {7, "members"});
-    field(&Survey::digested_partitions, {8, "digested_partitions"});
-    field(&Survey::digests, {9, "digests"});
+    // Release 0.7.0 uses the numbers 8 and 9.
     field(&Survey::now_ms, {10, "now_ms"});
   }
 };

@@ -1,13 +1,12 @@
 // The row that describes a kind of request. Each request has one, as its member `kTraits`.
 //
 // An administrative request also lists its fields, in a static function `fields(self, field)` that calls
-// `field(member, reports::Field)` for each. Its codec (wire/client/admin_codec.h), its error for older
-// releases and its HTTP route (ports/http/admin/command_routes.h) follow from the row and the fields.
+// `field(member, reports::Field)` for each. Its codec (wire/client/admin_codec.h) and its HTTP route
+// (ports/http/admin/command_routes.h) follow from the row and the fields.
 // Released programs rely on the numbers and the names, so neither may ever change or be reused.
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <string_view>
 
 #include "base/requests/field.h"
@@ -39,27 +38,14 @@ enum class WireContent : uint8_t {
   kTrue,
 };
 
-// A node closes the connection on a request that it doesn't know. So a newer request comes with a harmless
-// older one, which an older release answers instead. The values are the fields of those older requests.
-enum class ComesWith : uint8_t {
-  kNothing = 0,
-  kRouting = 13,  // It needs no role.
-  kHints = 15,    // These two carry the request's member `node`, so that older members forward the request.
-  kPurge = 18,
-};
-
-// How an administrative request travels.
+// How an administrative request travels. The numbers are those of fields of ClientRequest.
 struct WireForm {
   uint32_t field = 0;
   WireContent content = WireContent::kFields;
-  ComesWith comes_with = ComesWith::kNothing;
-  std::string_view since = {};  // the first release that knows the field, if it comes with another
-  std::string_view lack = {};   // It continues "a release before SINCE, which ".
-
-  // Returns words such as "a release before 0.5.0, which has no indexes".
-  std::string older_release() const {
-    return "a release before " + std::string(since) + ", which " + std::string(lack);
-  }
+  // If it is not zero, the request's member `node` travels in this further field, as with WireContent::kNode.
+  // Nodes of release 0.7.0 demand that for some requests. A new request lists `node` among its fields
+  // instead.
+  uint32_t node_field = 0;
 };
 
 struct RequestTraits {

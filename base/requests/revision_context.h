@@ -1,5 +1,5 @@
 // The context of a key in a consistent bucket. It holds only the key's revision, so a write with that context
-// is a compare-and-set. Libraries of releases before 0.3.0 pass it on without reading it.
+// is a compare-and-set.
 #pragma once
 
 #include <cstdint>

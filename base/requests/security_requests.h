@@ -45,15 +45,15 @@ struct ClientSecurity {
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
                                          .forwarding = Forwarding::kToNamedNode,
-                                         .wire = {33, WireContent::kFields}};
+                                         .wire = {.field = 33, .content = WireContent::kFields}};
   static void fields(auto& self, auto field) {
-    field(self.action, {1});
-    field(self.name, {2});
-    field(self.roles, {3});
-    field(self.ttl_ms, {4});
-    field(self.id, {5, "", reports::Form::kHex});
-    field(self.force, {6});
-    field(self.node, {7});
+    field(self.action, {.number = 1});
+    field(self.name, {.number = 2});
+    field(self.roles, {.number = 3});
+    field(self.ttl_ms, {.number = 4});
+    field(self.id, {.number = 5, .form = reports::Form::kHex});
+    field(self.force, {.number = 6});
+    field(self.node, {.number = 7});
   }
 };
 

@@ -28,7 +28,7 @@ enum class StampedBy : uint8_t {
 
 struct WriteTraits {
   std::string_view name;
-  const char* feature = nullptr;  // that the ring must have recorded (base/ring/features.h)
+  const char* feature = nullptr;  // The write waits until the ring lists it.
   ReadFirst read_first = ReadFirst::kIfAsked;
   StampedBy stamped_by = StampedBy::kAnyOwner;
   bool is_ordered = true;  // A client sends such writes of one key one after another.
@@ -37,18 +37,27 @@ struct WriteTraits {
 };
 
 struct PutValue {
-  static constexpr WriteTraits kTraits{"put", nullptr, ReadFirst::kIfAsked, StampedBy::kAnyOwner, true};
+  static constexpr WriteTraits kTraits{.name = "put",
+                                       .read_first = ReadFirst::kIfAsked,
+                                       .stamped_by = StampedBy::kAnyOwner,
+                                       .is_ordered = true};
   std::string bytes;
 };
 
 struct Delete {
-  static constexpr WriteTraits kTraits{"delete", nullptr, ReadFirst::kVersions, StampedBy::kAnyOwner, true};
+  static constexpr WriteTraits kTraits{.name = "delete",
+                                       .read_first = ReadFirst::kVersions,
+                                       .stamped_by = StampedBy::kAnyOwner,
+                                       .is_ordered = true};
 };
 
 // Operations on a counter, hash or set (base/requests/update_codec.h).
 struct EncodedUpdate {
-  static constexpr WriteTraits kTraits{"update", kTypedValuesFeature, ReadFirst::kValue,
-                                       StampedBy::kFirstOwner, false};
+  static constexpr WriteTraits kTraits{.name = "update",
+                                       .feature = kTypedValuesFeature,
+                                       .read_first = ReadFirst::kValue,
+                                       .stamped_by = StampedBy::kFirstOwner,
+                                       .is_ordered = false};
   std::string bytes;
   // Only between members. The update takes the latest of several plain siblings, instead of failing. The
   // Redis port sets this, because its clients can't merge siblings.
@@ -57,25 +66,34 @@ struct EncodedUpdate {
 
 // Siblings with their expiry times, or a hash or set (base/requests/whole_key_codec.h).
 struct EncodedImport {
-  static constexpr WriteTraits kTraits{"import", kTypedValuesFeature, ReadFirst::kIfAsked,
-                                       StampedBy::kAnyOwner, true};
+  static constexpr WriteTraits kTraits{.name = "import",
+                                       .feature = kTypedValuesFeature,
+                                       .read_first = ReadFirst::kIfAsked,
+                                       .stamped_by = StampedBy::kAnyOwner,
+                                       .is_ordered = true};
   std::string bytes;
 };
 
 // The entries of an atomic write (base/requests/atomic_codec.h). The put has the bucket and key of the first
 // one.
 struct EncodedAtomic {
-  static constexpr WriteTraits kTraits{"atomic", kAtomicWritesFeature, ReadFirst::kValue,
-                                       StampedBy::kFirstOwner, false};
+  static constexpr WriteTraits kTraits{.name = "atomic",
+                                       .feature = kAtomicWritesFeature,
+                                       .read_first = ReadFirst::kValue,
+                                       .stamped_by = StampedBy::kFirstOwner,
+                                       .is_ordered = false};
   std::string bytes;
   std::shared_ptr<AtomicTurn> turn = {};  // only within a node
 };
 
 // A run of imports in one bucket and partition (base/requests/whole_key_codec.h). The put has the key of the
-// first one. Messages call it a bulk import. Every member must also have kRunsFeature.
+// first one. Messages call it a bulk import.
 struct EncodedRun {
-  static constexpr WriteTraits kTraits{"bulk-import", kTypedValuesFeature, ReadFirst::kIfAsked,
-                                       StampedBy::kFirstOwner, false};
+  static constexpr WriteTraits kTraits{.name = "bulk-import",
+                                       .feature = kTypedValuesFeature,
+                                       .read_first = ReadFirst::kIfAsked,
+                                       .stamped_by = StampedBy::kFirstOwner,
+                                       .is_ordered = false};
   std::string bytes;
 };
 

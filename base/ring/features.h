@@ -1,9 +1,8 @@
-// Features let a release add a kind of peer message or a stored format while older nodes are still running.
+// Features let a release add a kind of peer message or a stored format while nodes of the previous release
+// are still running (docs/internals/ring-changes.md).
 //
-// A node lists the features of its build in its greetings. Before a feature is first used, it is recorded in
-// the ring (ClusterMember::use_feature), which is possible only if every member has listed it. From then on,
-// a node without it is refused. Until then the ring is unchanged, and older releases keep working beside
-// newer ones.
+// A node lists the features of its build in its greetings. The ring lists those that the cluster relies on,
+// and a node that lacks one of them is refused.
 #pragma once
 
 #include <cstddef>
@@ -18,75 +17,58 @@ using Features = std::set<std::string>;
 inline constexpr size_t kFeaturesMax = 64;
 inline constexpr size_t kFeatureBytesMax = 32;
 
-// Buckets have generations, and the ring records drops (format 5 in base/ring/ring_description.cc).
-inline constexpr const char* kBucketDropFeature = "bucket-drop";
+// Release 0.7.0 is the first that lists this feature, and it never records it in the ring. So a greeting with
+// it comes from a node that may be a member, and a ring with it has all standard features.
+inline constexpr const char* kRunsFeature = "runs";
 
-// The ring holds keys and tokens (format 6), and members ask each other ClientSecurity requests.
-inline constexpr const char* kTlsFeature = "tls";
-
-// Members forward updates and imports to each other, and store records of format 2
-// (storage/record/record_codec.cc).
+// Members of release 0.7.0 expect typed values, atomic writes and marks only if the ring lists these.
 inline constexpr const char* kTypedValuesFeature = "typed-values";
-
-// Members keep a list of retired boots, and version vectors hold marks (storage/record/retired_boots.h).
+inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
 inline constexpr const char* kRetiredBootsFeature = "retired-boots";
 
-// The node may get its vote in the same epoch as others (node/membership/vote_gate.h). This feature leaves
-// nothing behind that an older release could misread, so the ring never records it.
-inline constexpr const char* kVoteBatchesFeature = "vote-batches";
+// Every member has these features, and a ring lists them from its founding. A ring that an earlier release
+// has stored gets them with its next change.
+inline Features standard_features() {
+  return {kRunsFeature,
+          kTypedValuesFeature,
+          kAtomicWritesFeature,
+          kRetiredBootsFeature,
+          "bucket-drop",
+          "bucket-limits",
+          "indexes",
+          "ordered-buckets",
+          "watch"};
+}
 
-// Buckets may have a separator (format 7), which changes where their keys lie, and scans between members may
-// have bounds and a direction.
-inline constexpr const char* kOrderedBucketsFeature = "ordered-buckets";
+// ---- Every member has these four too. The ring lists each once the cluster has used it.
 
-// Members send each other Subscribe and Changed (replication/protocol/watch_messages.h).
-inline constexpr const char* kWatchFeature = "watch";
+// The ring holds keys and tokens.
+inline constexpr const char* kTlsFeature = "tls";
 
-// A bucket may be consistent (ring format 8). Members then store records of format 3, and send each other the
-// messages of replication/protocol/register_messages.h.
+// The ring has had a consistent bucket, so its members may have made promises.
 inline constexpr const char* kConsistentBucketsFeature = "consistent-buckets";
 
-// The ring may have sites, hosts and local buckets (format 9), and puts between members may have a scope. It
-// is recorded together with typed-values and watch, because a site that is cut off could not record those.
+// The ring has had sites, hosts or local buckets, so requests have a scope.
 inline constexpr const char* kSitesFeature = "sites";
 
 // The cluster was founded from a cluster secret. It admits the nodes that prove that secret, and its members
 // neither store nor send the keys of its CAs (base/security/secret_proof.h).
 inline constexpr const char* kClusterSecretFeature = "cluster-secret";
 
-// A bucket may have a size limit (format 10).
-inline constexpr const char* kBucketLimitsFeature = "bucket-limits";
-
-// Members forward the steps of atomic writes to each other, and store slots and records of format 4.
-inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
-
-// The node pins its store for a backup (docs/internals/cuts.md). It stores nothing for that, so the ring
-// never records this feature.
-inline constexpr const char* kCutsFeature = "cuts";
-
-// A bucket may have indexes (format 11). Members then store entries, and send each other the messages of
-// replication/protocol/index_messages.h.
-inline constexpr const char* kIndexesFeature = "indexes";
-
-// The node serves scans with a ScanSelection. It stores nothing for that, so the ring never records this
-// feature.
-inline constexpr const char* kFingerprintsFeature = "fingerprints";
-
-// The node takes runs of imports, and their copies (docs/internals/runs.md). It stores them as ordinary
-// records, so the ring never records this feature.
-inline constexpr const char* kRunsFeature = "runs";
+// ---- Members of release 0.7.0 lack this feature.
 
 // The node takes UpdatesAnnounced and ForwardProbe, and relays writes (replication/protocol/messages.h). It
 // stores nothing for that, so the ring never records this feature.
 inline constexpr const char* kFirstOwnerFeature = "first-owner";
 
-// The features of this build. A name that has been released must stay in this list for good.
+// The features of this build. A name that a stored ring may list must stay here for good.
 inline Features supported_features() {
-  return {kAtomicWritesFeature,      kBucketDropFeature, kBucketLimitsFeature, kClusterSecretFeature,
-          kConsistentBucketsFeature, kCutsFeature,       kIndexesFeature,      kOrderedBucketsFeature,
-          kRetiredBootsFeature,      kSitesFeature,      kTlsFeature,          kTypedValuesFeature,
-          kVoteBatchesFeature,       kWatchFeature,      kFingerprintsFeature, kRunsFeature,
-          kFirstOwnerFeature};
+  Features features = standard_features();
+  features.insert(
+      {kTlsFeature, kConsistentBucketsFeature, kSitesFeature, kClusterSecretFeature, kFirstOwnerFeature});
+  // Members of release 0.7.0 look for these in greetings.
+  features.insert({"cuts", "fingerprints", "vote-batches"});
+  return features;
 }
 
 // Returns the needed features that are missing, separated by commas. It is empty if none is missing.

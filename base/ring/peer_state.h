@@ -101,7 +101,7 @@ struct PeerState {
   // of id.
   std::vector<NodeId> given_up;
   bool forgetful = false;  // its vote counts only together with all others (gossip/older_copy.h)
-  // The version of its program. Release 0.1.0 sends none, and its lag_ms is the age of a comparison.
+  // The version of its program.
   std::string release = {};
   std::vector<HintWait> hint_waits = {};
   BackupTimes backups = {};  // the latest that it has heard of
@@ -109,7 +109,7 @@ struct PeerState {
   // floors of all its partitions have that mark.
   uint64_t retired_head = 0;
   bool closed_retired_head = false;
-  UnusedLabels unused_labels = {};  // Only warnings depend on it, so an older release may drop it.
+  UnusedLabels unused_labels = {};  // Only warnings depend on it.
   uint64_t synced_batch = 0;        // See gossip/sync_progress.h.
   Fitness fitness = Fitness::kFit;
   std::vector<Boot> released_boots = {};  // These are stopping, and this node awaits no answer from them.

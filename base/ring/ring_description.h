@@ -151,6 +151,7 @@ struct RingDescription {
   bool has_consistent_bucket() const;
   bool has_limited_bucket() const;
   size_t index_count() const;
+  bool has_standard_features() const { return features.contains(kRunsFeature); }
   bool has_cluster_secret() const { return features.contains(kClusterSecretFeature); }
 
   friend bool operator==(const RingDescription&, const RingDescription&) = default;

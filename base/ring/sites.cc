@@ -41,6 +41,11 @@ std::optional<SitePart> part_of_site(const Layout& layout, SiteNumber site) {
   return std::nullopt;
 }
 
+bool step_uses_sites(const PlanStep& step) {
+  const auto* replicas = std::get_if<PlanReplicas>(&step);
+  return std::holds_alternative<PlanHost>(step) || (replicas != nullptr && !replicas->site.empty());
+}
+
 }  // namespace
 
 std::vector<SiteLabel> all_sites(const RingDescription& ring) {
@@ -59,11 +64,6 @@ std::string names_of_sites(const RingDescription& ring) {
   return short_list(names, " and ");
 }
 
-bool step_uses_sites(const PlanStep& step) {
-  const auto* replicas = std::get_if<PlanReplicas>(&step);
-  return std::holds_alternative<PlanHost>(step) || (replicas != nullptr && !replicas->site.empty());
-}
-
 bool uses_sites(const RingDescription& ring) {
   if (layout_uses_sites(ring) || has_site_labels(ring.waiting) || has_local_bucket(ring)) return true;
   if (ring.change && layout_uses_sites(*ring.change)) return true;
@@ -74,10 +74,6 @@ bool uses_sites(const RingDescription& ring) {
 bool has_local_bucket(const RingDescription& ring) {
   return std::any_of(ring.buckets.begin(), ring.buckets.end(),
                      [](const BucketDescription& bucket) { return bucket.is_local; });
-}
-
-void add_sites_feature(Features& features) {
-  features.insert({kSitesFeature, kTypedValuesFeature, kWatchFeature});
 }
 
 RingDescription one_site_of(RingDescription ring, SiteNumber site) {

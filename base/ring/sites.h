@@ -85,11 +85,7 @@ std::string names_of_sites(const RingDescription& ring);
 
 // True if the ring has anything that needs kSitesFeature.
 bool uses_sites(const RingDescription& ring);
-bool step_uses_sites(const PlanStep& step);
 bool has_local_bucket(const RingDescription& ring);
-// Adds kSitesFeature, and the features that are recorded with it.
-void add_sites_feature(Features& features);
-
 // Returns a ring that has only one site's members and table, no labels, no change and no plan. The table is
 // the one that gets use, or else the one that the site has on the other side of a change. An unknown number
 // means the oldest site. `first_site` says which site it is, and the members keep their hosts.

@@ -106,10 +106,7 @@ ReadGaps BulkJob::gaps_of(const Cut& cut) const {
 }
 
 ExportOptions BulkJob::export_options() const {
-  return {.bucket = bucket().settings.name,
-          .all_acknowledged = !is_consistent(),
-          .timeout = timeout_,
-          .allow_ordered = true};
+  return {.bucket = bucket().settings.name, .all_acknowledged = !is_consistent(), .timeout = timeout_};
 }
 
 // Any majority has the writes of a consistent bucket, even if the page of a cut lacks a site.

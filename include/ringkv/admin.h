@@ -38,7 +38,7 @@ class Admin {
   // their answers for a second, or half of the timeout if that is less. Nothing is written.
   Result<ClusterStatus> checked_status();
   // The `health` of checked_status(). An unhealthy cluster is a result and not an error. UNAVAILABLE: the
-  // node asked does not serve, or it runs release 0.1.0, which has no health check.
+  // node asked does not serve.
   Result<ClusterHealth> health();
   Result<RingInfo> ring(bool owners = false);
   Result<Explanation> explain(std::string_view key, std::string_view bucket = "");
@@ -48,19 +48,16 @@ class Admin {
   Result<std::vector<BucketInfo>> buckets();
   // Once this has returned OK, every member serves requests for the bucket. If the name was dropped before, a
   // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
-  // A cluster's first ordered bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
   Status create_bucket(const BucketInfo& bucket);
   // Also succeeds if the bucket exists with this conflict rule and separator. It then gets the indexes that
   // it lacks, and its other settings stay.
   Status create_bucket_if_missing(const BucketInfo& bucket);
   // Absent fields stay as they are. The separator and the way conflicts are resolved can't be changed.
-  // A cluster's first index needs release 0.5.0 or later on every member, and prevents a downgrade.
   using BucketChange = ringkv::BucketChange;
   Status change_bucket(std::string_view name, const BucketChange& change);
   // Removes a bucket with all its keys. When this returns, the bucket is gone, and a new one of that name is
   // empty. Each member erases its copies in the background, and resumes after a restart. Repeating the call
   // succeeds, unless 100 other buckets were dropped since.
-  // A cluster's first drop needs release 0.2.0 or later on every member, and prevents a downgrade to 0.1.0.
   Status drop_bucket(std::string_view name);
   // Asks all members.
   Result<DropProgress> drop_progress();
@@ -73,7 +70,7 @@ class Admin {
   // Lists only keys that the caller may read, and with `bucket` only the keys of that bucket.
   Result<HotKeyReport> hot_keys(std::string_view node = "", std::string_view bucket = "");
   // The role monitor sees all entries, and any other token sees its own. A key needs the role read for its
-  // bucket. UNAVAILABLE: the node named, or the one asked, runs a release before 0.4.0.
+  // bucket.
   Result<SlowReport> slow_requests(std::string_view node = "");
   // How fast each member takes copies in, for all members that the one asked can reach, within seconds; those
   // that are away hear of it when they are back. Bytes a second; 0: as the requests of clients bear. Holds
@@ -92,7 +89,7 @@ class Admin {
   // This scrub isn't limited by the Admin's timeout, and it ends within seconds if the caller's process does.
   // UNAVAILABLE: it has timed out, or `on_progress` has ended it.
   Result<ScrubReport> scrub(std::string_view node, const ScrubOptions& options);
-  // Lists one member's background work (docs/tasks.md). UNAVAILABLE: it runs a release before 0.6.0.
+  // Lists one member's background work (docs/tasks.md).
   Result<TaskReport> tasks(std::string_view node = "");
   // Holds the tasks that can wait for an hour, on all members. It reaches them like throttle().
   Status pause_tasks();
@@ -115,8 +112,7 @@ class Admin {
   // Where there is neither, nodes that wait to join are forgotten; who still asks is soon back.
   Status cancel_plan(uint64_t from_epoch);
 
-  // Moves no data. A node that is started with --site needs the new name from then on. A cluster's first site
-  // name, host or local bucket needs release 0.3.0 or later on every member, and prevents a downgrade.
+  // Moves no data. A node that is started with --site needs the new name from then on.
   Status rename_site(std::string_view name, std::string_view new_name);
 
   // For disasters, when no majority of the voters, or too few of some keys' owners, will ever answer again:

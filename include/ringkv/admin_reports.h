@@ -38,7 +38,7 @@ struct MemberInfo {
   std::optional<uint32_t> takeover_ready;
   // Partitions that it owns no more and has copies of, as far as their owners have yet to take these.
   std::optional<uint32_t> handover_partitions;
-  std::string version = {};  // "0.3.0+COMMIT"; empty if it has not reported one
+  std::string version = {};  // "0.8.0+COMMIT"; empty if it has not reported one
   // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
   std::optional<bool> voter = {};
   bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
@@ -49,7 +49,7 @@ struct MemberInfo {
   bool cut_off = false;
   // The member was admitted and is down, and no member has ever heard from it since. It holds no data.
   bool never_started = false;
-  std::string site = {};  // Releases before 0.3.0 leave this and the next one empty.
+  std::string site = {};
   std::string host = {};
 };
 
@@ -106,7 +106,6 @@ struct ClusterStatus {
   std::vector<MemberInfo> members;
   uint32_t voters = 0;   // most of whom must answer before the ring can change
   uint64_t lineage = 1;  // another one after the ring was forced
-  // A node of release 0.1.0 leaves the following fields empty.
   std::optional<uint64_t> cluster_id = {};
   std::string stage = {};                    // of a ring change: none, planned, begun or switched
   std::vector<std::string> steps = {};       // of that change, in words
@@ -114,8 +113,8 @@ struct ClusterStatus {
   std::optional<ClusterHealth> health = {};  // only from Admin::checked_status()
   // When the latest finished backup of all buckets began, in ms since 1970.
   std::optional<uint64_t> last_backup_ms = {};
-  std::optional<RetirementStatus> retirement = {};  // Releases before 0.3.0 leave it empty.
-  std::vector<SiteInfo> sites = {};                 // in order of name; likewise
+  std::optional<RetirementStatus> retirement = {};
+  std::vector<SiteInfo> sites = {};  // in order of name
 };
 
 // The part of the ring that places one site's copies.
@@ -138,7 +137,7 @@ struct RingInfo {
   std::vector<std::string> waiting;        // nodes that ask to join
   uint64_t lineage = 1;                    // another one after the ring was forced
   std::vector<std::string> features = {};  // in use; a release without one of them is refused
-  // The oldest site comes first, and `owners` above are its owners. Releases before 0.3.0 leave this empty.
+  // The oldest site comes first, and `owners` above are its owners.
   std::vector<RingSite> sites = {};
 };
 
@@ -317,12 +316,12 @@ struct TransferReport {
   uint32_t fullest_group_percent = 0;
   uint32_t fullest_group_partition = 0;
   std::vector<BucketSize> limited_buckets = {};
-  std::string fullest_group_bucket = {};      // empty until the node has looked it up
-  std::string fullest_group = {};             // as display_key() quotes it; empty in a cluster with TLS
-  bool has_stuck_intents = false;             // An atomic write's lock on a key can't be settled.
-  std::vector<IndexProgress> indexes = {};    // in order of bucket and name
-  std::optional<TaskReport> background = {};  // Releases before 0.6.0 don't report it.
-  // No member has had clients lately, apart from backups and restores. Releases before 0.7.0 never say so.
+  std::string fullest_group_bucket = {};    // empty until the node has looked it up
+  std::string fullest_group = {};           // as display_key() quotes it; empty in a cluster with TLS
+  bool has_stuck_intents = false;           // An atomic write's lock on a key can't be settled.
+  std::vector<IndexProgress> indexes = {};  // in order of bucket and name
+  std::optional<TaskReport> background = {};
+  // No member has had clients lately, apart from backups and restores.
   bool cluster_is_idle = false;
   // Each names a kind of request that the member has refused lately, or a key that is nearly full.
   std::vector<std::string> client_warnings = {};
@@ -421,14 +420,9 @@ struct Survey {
   uint32_t partitions = 0;
   std::vector<SurveyedBucket> buckets = {};
   std::vector<SurveyedMember> members = {};
-  // The partitions of which the node is an owner with a complete copy, in order, and 16 bytes for each. A
-  // digest covers all buckets, and changes with every write to its partition.
-  std::vector<uint32_t> digested_partitions = {};
-  std::string digests = {};
-  // The cluster's time, by which values expire, in ms since 1970. 0: the node runs 0.2.0 or earlier.
+  // The cluster's time, by which values expire, in ms since 1970.
   uint64_t now_ms = 0;
 };
-inline constexpr size_t kPartitionDigestBytes = 16;
 
 // The answers of the members to one question, and the reasons of those that gave none.
 struct Unanswered {

@@ -61,7 +61,7 @@ typedef struct ringkv_backup_options_t ringkv_backup_options_t;
 typedef struct ringkv_restore_options_t ringkv_restore_options_t;
 typedef struct ringkv_report_t ringkv_report_t;
 
-// The library's version, such as "0.4.0".
+// The library's version, such as "0.8.0".
 const char* ringkv_version(void);
 
 // ---- Codes and errors
@@ -782,8 +782,7 @@ ringkv_code_t ringkv_drop_bucket(ringkv_store_t* store, const char* name,
 
 // ---- Sites. See docs/sites.md, and ringkv::SiteInfo in ringkv/admin_reports.h.
 
-// Lists the sites in order of name, as one node sees them. A client needs the role monitor. The list is empty
-// if that node runs a release before 0.3.0.
+// Lists the sites in order of name, as one node sees them. A client needs the role monitor.
 ringkv_code_t ringkv_list_sites(ringkv_store_t* store, ringkv_sites_t** sites, ringkv_error_t** error);
 // A client needs the role admin. A peer that is opened with a site needs the new name from then on.
 ringkv_code_t ringkv_rename_site(ringkv_store_t* store, const char* name, const char* new_name,

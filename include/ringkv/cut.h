@@ -22,7 +22,7 @@ class Cut {
  public:
   // Makes up to three tries, a second apart. Each pauses all writes for about one round trip. While other
   // clients take or keep moments, it also waits up to a minute for its turn.
-  // FORBIDDEN without the role read:*, or if a reachable member runs a release before 0.5.0.
+  // FORBIDDEN without the role read:*.
   static Result<std::unique_ptr<Cut>> take(Store& store,
                                            std::chrono::milliseconds timeout = kRequestTimeoutDefault);
   ~Cut();

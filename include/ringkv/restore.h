@@ -96,8 +96,7 @@ struct [[nodiscard]] RestoreReport {
 
 // Verifies the backup, checks the target, makes the missing buckets, and then writes the keys. It needs the
 // role admin. A restore is not atomic: clients can see one that is half done. Contexts that clients got
-// before a restore must not be used after it. The first key that is written prevents a downgrade of the
-// cluster to release 0.1.0.
+// before a restore must not be used after it.
 RestoreReport restore_backup(Store& store, const std::string& directory, const RestoreOptions& options = {});
 
 // The document of `kvctl restore --json`.

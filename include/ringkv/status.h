@@ -41,7 +41,7 @@ enum class StatusReason : uint8_t {
   kNone = 0,
   kWrongType = 1,           // An operation of an update does not fit the type of the key's value.
   kNoSuchBucket = 2,        // The request names a bucket that does not exist.
-  kUpdatesUnsupported = 3,  // The node runs release 0.1.0, which has no updates or imports.
+  kUpdatesUnsupported = 3,  // No error has this reason. The number is reserved.
   kMemberNotProved = 4,     // A cluster with TLS refuses a node that has not proved which member it is.
   kJoinToken = 5,           // The join token is missing, malformed, misplaced or refused.
   kStoreClosed = 6,         // The Db has been closed, so trying again can't help.
@@ -58,10 +58,10 @@ enum class StatusReason : uint8_t {
   kNodeStopping = 17,   // The node is stopping, and takes no further request.
   kBucketFull = 18,     // The bucket has reached its size limit.
   kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
-  kAtomicUnsupported = 20,  // A member is too old for the first atomic write, or is away.
+  kAtomicUnsupported = 20,  // A node of release 0.7.0 waits for a member that is away.
   kAtomicTooLarge = 21,     // An atomic write has too many entries, or too many bytes in all.
   kCutLost = 22,            // The moment that an export reads is gone, so trying again can't help.
-  kCutsUnsupported = 23,    // A member is too old for a backup of one moment.
+  kCutsUnsupported = 23,    // No error has this reason. The number is reserved.
   kNoSuchIndex = 24,        // The scan names an index that its bucket doesn't have.
   kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
   kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.

@@ -145,7 +145,7 @@ struct GetResult {
   // A later quorum read may return an older value. This is set if the get's r is below a majority, or if too
   // few owners could be reached.
   bool unconfirmed = false;
-  // When the first of the values expires, in ms since 1970. 0: none does, or the node runs release 0.1.0.
+  // When the first of the values expires, in ms since 1970. 0: none does.
   uint64_t expires_at_ms = 0;
   // A counter, hash or set always has one value. That of a hash is a JSON object and that of a set a JSON
   // array, in which bytes that are not UTF-8 become U+FFFD. `entries` has their exact bytes.
@@ -410,8 +410,7 @@ class Store {
   Result<ScanPage> scan(const ScanOptions& options = {});
 
   // Answers as soon as the key differs from the cursor, or when the wait has ended (docs/watch.md). The
-  // answer is the present state, so quick writes may be merged. It never goes back in time. The first call of
-  // a cluster that has to wait needs release 0.3.0 or later on every member, and prevents a downgrade.
+  // answer is the present state, so quick writes may be merged. It never goes back in time.
   Result<WatchResult> watch(std::string_view key, const WatchOptions& options = {});
 
   // Reports the new, changed, deleted and expired keys under a prefix within one group of an ordered bucket.
@@ -452,16 +451,14 @@ class Store {
                             const ModifyOptions& options = {});
 
   // Applies the operations to one key, in order and in one step (docs/data-types.md). Unlike puts, the
-  // updates of one key that are under way at once may be applied in any order. The first update of a cluster
-  // needs release 0.2.0 or later on every member, and prevents a downgrade to 0.1.0.
+  // updates of one key that are under way at once may be applied in any order.
   Result<UpdateResult> update(std::string_view key, const std::vector<Operation>& operations,
                               const UpdateOptions& options = {});
   // Adds to a counter, and returns its new value.
   Result<int64_t> increment(std::string_view key, int64_t amount = 1, const UpdateOptions& options = {});
 
   // Changes keys of consistent buckets together, or changes nothing (docs/atomic.md). Status::index() names
-  // the entry that has failed. It is not ordered with the other writes that are under way. The first atomic
-  // write of a cluster needs release 0.4.0 or later on every member, and prevents a downgrade.
+  // the entry that has failed. It is not ordered with the other writes that are under way.
   Result<AtomicResult> atomic(const std::vector<AtomicEntry>& entries, const AtomicOptions& options = {});
 
   // Calls `function` on the caller's thread, and makes its changes in one atomic write. If a key that it has

@@ -68,14 +68,11 @@ struct ExportOptions {
   // Reads N - w + 1 owners instead of r, so that every write which w owners have acknowledged is seen.
   bool all_acknowledged = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
-  // The caller knows that many keys of an ordered bucket share a token, and that the token depends on the
-  // separator. Without this flag, the export of such a bucket fails with FORBIDDEN.
-  bool allow_ordered = false;
   std::string first_key = {};  // Keys of `first_token` that are below this one are left out.
   CutId cut = {};              // Reads this cut instead of the live keys. See StatusReason::kCutLost.
   // Reads whichever owners are up, even a single one, so the page may lack writes or hold deleted keys. A
-  // partition without any is left out, and the page is then degraded. A node before release 0.6.0 still
-  // demands its quorum. It can't be combined with `cut` or `all_acknowledged`.
+  // partition without any is left out, and the page is then degraded. It can't
+  // be combined with `cut` or `all_acknowledged`.
   bool salvage = false;
 };
 
@@ -93,7 +90,6 @@ struct ExportPage {
   std::vector<ExportedKey> keys;  // in order of token and key; may be empty before the end
   std::string after;              // the cursor of the next page; empty on the last page
   std::string degraded;           // Says why, if `all_acknowledged` was asked for and only r owners answered.
-  std::vector<uint32_t> partitions_with_intents = {};  // In a cut, atomic writes had locked keys there.
 
   friend bool operator==(const ExportPage&, const ExportPage&) = default;
 };

@@ -27,7 +27,6 @@ struct SurveyOptions {
   // The caller needs the right to read all buckets, or else this one.
   bool all_buckets = true;
   std::string bucket = {};
-  bool digests = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
 
@@ -37,7 +36,7 @@ class SurveyedClock {
  public:
   // Starts at the time of this machine.
   SurveyedClock();
-  // Starts at the time of a survey that has just arrived, or at that of this machine if the survey has none.
+  // Starts at the time of a survey that has just arrived, or at that of this machine if the survey is empty.
   explicit SurveyedClock(const Survey& survey);
 
   uint64_t now_ms() const;  // since 1970
@@ -52,20 +51,17 @@ class WholeKeys {
   explicit WholeKeys(Store& store) : store_(store) {}
 
   // One page of the live keys of a bucket. It fails like a scan if a partition has fewer than r complete
-  // owners. A node of release 0.1.0 answers INVALID_ARGUMENT. If the bucket is ordered and the prefix
-  // contains its separator, only that group is read.
+  // owners. If the bucket is ordered and the prefix contains its separator, only that group is read.
   Result<ExportPage> export_page(const ExportOptions& options);
   void export_page(const ExportOptions& options, Store::Callback<ExportPage> done);
 
   // Replaces what r owners hold of the key by `whole`, with new versions. W owners must sync it, and hints
   // don't count. The bucket's ttl is not applied. Repeating the call gives the same state, so it also settles
   // an unknown outcome. Siblings of more than 16 MiB in all are written in several steps, which readers can
-  // see. The first import of a cluster needs release 0.2.0 or later on every member, and prevents a
-  // downgrade to 0.1.0. A consistent bucket keeps only the last sibling.
+  // see. A consistent bucket keeps only the last sibling.
   Result<PutReceipt> import_key(WholeKey whole, const ImportOptions& options = {});
   void import_key(WholeKey whole, const ImportOptions& options, Store::Callback<PutReceipt> done);
 
-  // FORBIDDEN also if the member runs release 0.1.0.
   Result<Survey> survey(const SurveyOptions& options = {});
   // Tells the cluster that a backup of all buckets has finished, for its status and its metrics.
   Status note_backup(uint64_t started_at_ms, std::chrono::milliseconds timeout = kRequestTimeoutDefault);

@@ -46,7 +46,7 @@ class DataPlane {
   virtual void on_boot(NodeId node) = 0;
   // Sets the latest boots of all members, as far as the members agree on them.
   virtual void set_boots(BootClosing::Boots boots) = 0;
-  virtual bool retire_boots_alone() = 0;  // See BootRetirement::retire_alone.
+  virtual void retire_boots_alone() = 0;  // See BootRetirement::retire_alone.
   // Sets the offset between this machine's clock and the cluster's time.
   virtual void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) = 0;
   // Called once a second with what the operator and the other members say about the pace of transfers.

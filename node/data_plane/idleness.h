@@ -1,8 +1,8 @@
 // Tells whether this node, and the whole cluster, have had clients lately. Bulk work takes larger steps in an
 // idle cluster, because nobody waits behind them there. Backups and restores don't count as clients.
 //
-// Gossip carries each node's answer, so other members learn of a new client within a few seconds. A member
-// of a release before 0.7.0 never counts as idle. This class is pure.
+// Gossip carries each node's answer, so other members learn of a new client within a few seconds.
+// This class is pure.
 #pragma once
 
 #include <chrono>

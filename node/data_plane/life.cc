@@ -364,12 +364,11 @@ void Life::on_message(NodeId, ReclaimDisk&& range, MessageOutbox&) {
       });
 }
 
-bool Life::retire_boots_alone() {
+void Life::retire_boots_alone() {
   withdraw_from_local_reader();
   MessageOutbox outbox;
-  const bool needs_feature = convergence_.retire_boots_alone(outbox);
+  convergence_.retire_boots_alone(outbox);
   perform(outbox);
-  return needs_feature;
 }
 
 // The batches are staged ahead of the messages that follow them, so they reach the disk no later than those.
@@ -475,23 +474,16 @@ void Life::add_wait(const Requester& requester, const ClientRequest& request) {
   perform(outbox);
 }
 
-bool Life::on_watch_read(uint64_t query, ClientReply reply) {
+void Life::on_watch_read(uint64_t query, ClientReply reply) {
   MessageOutbox outbox;
-  const bool needs_feature = watches_.on_read(query, std::move(reply), moment(), outbox);
+  watches_.on_read(query, std::move(reply), moment(), outbox);
   perform(outbox);
-  return needs_feature;
 }
 
 void Life::end_waits(const WaitName& first, const WaitName& last, const Status& why) {
   MessageOutbox outbox;
   watches_.end_named(first, last, why, environment_.clock.now(), outbox);
   if (!outbox.empty()) perform(outbox);
-}
-
-void Life::end_polling_waits(const Status& why) {
-  MessageOutbox outbox;
-  watches_.end_polling(why, environment_.clock.now(), outbox);
-  perform(outbox);
 }
 
 void Life::end_all_waits(const std::string& why) {

@@ -120,9 +120,8 @@ class Life final : public DataPlane, private Committer::Observer {
 
   // These are as in Watches.
   void add_wait(const Requester& requester, const ClientRequest& request);
-  bool on_watch_read(uint64_t query, ClientReply reply);
+  void on_watch_read(uint64_t query, ClientReply reply);
   void end_waits(const WaitName& first, const WaitName& last, const Status& why);
-  void end_polling_waits(const Status& why);
   // The waits get UNAVAILABLE, so that their clients resume them at another node.
   void end_all_waits(const std::string& why);
 
@@ -149,7 +148,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void on_link_restored(NodeId node) override;
   void on_boot(NodeId node) override;
   void set_boots(BootClosing::Boots boots) override;
-  bool retire_boots_alone() override;
+  void retire_boots_alone() override;
   void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) override;
   void pace_transfers(TransferPace::Second second) override;
   void set_cluster_backlog(uint32_t percent) override;

@@ -23,7 +23,8 @@ Result<std::unique_ptr<PinnedReplica>> PinnedReplica::open(Engine& pin, const Se
 
 PinnedReplica::PinnedReplica(Engine& pin, const Settings& settings, RingDescription description,
                              RecoveredStore recovered)
-    : ring(std::move(description), settings.token),
+    : engine(pin),
+      ring(std::move(description), settings.token),
       store(pin, std::move(recovered), {.secret = ring.description().secret}),
       hints(pin, store, {}),
       replica({.self = settings.actor.node,
@@ -31,12 +32,12 @@ PinnedReplica::PinnedReplica(Engine& pin, const Settings& settings, RingDescript
                .leaf_limits = settings.leaf_limits},
               ring, store, hints, wholeness) {}
 
-std::map<Partition, Hash128> PinnedReplica::digests(const LeafTable& leaves) const {
+std::map<Partition, Hash128> PinnedReplica::digests() const {
   std::map<Partition, Hash128> found;
   for (Partition partition = 0; partition < ring.partitions(); ++partition) {
     for (const uint16_t owner : ring.read_list(partition)) {
       if (ring.member(owner).node == store.actor().node && wholeness.is_whole(partition))
-        found.emplace(partition, leaves.partition_hash(partition));
+        found.emplace(partition, store.leaves().partition_hash(partition));
     }
   }
   return found;

@@ -22,8 +22,9 @@ struct PinnedReplica {
   PinnedReplica(Engine& pin, const Settings& settings, RingDescription description, RecoveredStore recovered);
 
   // Returns the digests of the complete partitions that scans may read here.
-  std::map<Partition, Hash128> digests(const LeafTable& leaves) const;
+  std::map<Partition, Hash128> digests() const;
 
+  Engine& engine;
   const Ring ring;
   Wholeness wholeness{ring.partitions()};
   RecordStore store;

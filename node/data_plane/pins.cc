@@ -13,6 +13,13 @@ constexpr Duration kHoldTimeoutMax = std::chrono::seconds(5);
 
 }  // namespace
 
+const PinnedReplica* Pins::opened(NodeId keeper, uint64_t cut) const {
+  for (const Pin& pin : pins_) {
+    if (pin.keeper == keeper && pin.reply.cut == cut && pin.state == State::kOpen) return pin.opened.get();
+  }
+  return nullptr;
+}
+
 Pins::Pin* Pins::find(NodeId keeper, uint64_t cut) {
   for (Pin& pin : pins_) {
     if (pin.keeper == keeper && pin.reply.cut == cut && pin.state != State::kDropped) return &pin;
@@ -103,8 +110,7 @@ void Pins::on_opened(Pin& pin, Status status) {
   if (reply.status.ok()) {
     pin.opened->store.bucket_map().adopt(*std::exchange(pin.rows, std::nullopt));
     reply.ring_digest = pin.opened->ring.digest();
-    reply.digests = pin.opened->digests(pin.opened->store.leaves());
-    if (planted(Plant::kLiveDigests)) reply.digests = pin.opened->digests(parts_.store.leaves());
+    reply.digests = pin.opened->digests();
   }
   MessageOutbox outbox;
   outbox.send(pin.keeper, std::move(reply));

@@ -53,6 +53,8 @@ class Pins {
   // Frees the pins of reads that were abandoned. No worker may be running.
   void clear() { pins_.clear(); }
 
+  // The simulator inspects a pin through this function. It returns nullptr unless the pin is open.
+  const PinnedReplica* opened(NodeId keeper, uint64_t cut) const;
   size_t size() const { return pins_.size(); }
   bool is_holding() const { return held_ != nullptr; }
   void add_to(Metrics& metrics) const;

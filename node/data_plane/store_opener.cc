@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/plants.h"
+#include "base/ring/features_in_use.h"
 #include "base/ring/sites.h"
 #include "base/text.h"
 #include "gossip/abandoned_writes.h"
@@ -113,7 +114,6 @@ Result<uint64_t> next_generation(Engine& engine) {
   const uint64_t generation = number_from(*last) + 1;
   const std::unique_ptr<Batch> batch = engine.new_batch();
   batch->put(Family::kMeta, kGenerationKey, std::to_string(generation));
-  if (generation == 1) batch->put(Family::kMeta, kFullReserveKey, "1");
   if (Status status = engine.write(*batch, true); !status.ok()) return status;
   return generation;
 }
@@ -262,8 +262,6 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
   if (!ballot_ceiling.ok()) return ballot_ceiling.status();
   Result<std::string> sync_progress = read_meta(engine, kSyncProgressKey);
   if (!sync_progress.ok()) return sync_progress.status();
-  const Result<std::string> full_reserve = read_meta(engine, kFullReserveKey);
-  if (!full_reserve.ok()) return full_reserve.status();
   Result<SavedIndexes> indexes = recover_indexes(engine, *generation);
   if (!indexes.ok()) return indexes.status();
   // A recovery from damage forgets the batch numbers. That may also have been the last boot, if it crashed
@@ -294,8 +292,7 @@ Result<OpenedStore> recover(OpenedEngine opened, RingDescription ring, const Act
                      .ballot_ceiling = number_from(*ballot_ceiling),
                      .sync_progress_record = *std::move(sync_progress),
                      .last_batch = last_batch,
-                     .indexes = *std::move(indexes),
-                     .has_old_reserve = full_reserve->empty()};
+                     .indexes = *std::move(indexes)};
 }
 
 // Whether a failure may be a damaged file's, and goes away with it.
@@ -357,16 +354,14 @@ Result<RingDescription> found_ring(const Identity& identity, const Founding& fou
                    .weight = founding.weight}};
   if (!founding.site.empty()) ring.members.front().site = founding.site;
   if (founding.host != identity.name) ring.members.front().host = founding.host;
-  if (uses_sites(ring)) add_sites_feature(ring.features);
   ring.owners = founding.placer == PlacerKind::kHashed
                     ? place_hashed(ring.members, founding.partitions)
                     : place_balanced({}, {}, ring.members, founding.partitions, founding.replicas);
   ring.buckets = {BucketDescription()};
   ring.secret = founding.secret;
   ring.security = founding.security;
-  if (ring.security.is_on()) ring.features.insert(kTlsFeature);
   if (founding.has_cluster_secret) ring.features.insert(kClusterSecretFeature);
-  return ring;
+  return with_features_in_use(std::move(ring));
 }
 
 Result<OpenedStore> open_store(const EngineOpener& open_engine, const Identity& identity, Boot boot,

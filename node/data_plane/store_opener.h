@@ -35,9 +35,6 @@ struct Founding {
   bool has_cluster_secret = false;
 };
 
-// The default disk reserve applies in full once this record exists.
-inline constexpr std::string_view kFullReserveKey = "full-reserve";
-
 struct OpenedStore {
   std::unique_ptr<Engine> engine;
   RingDescription ring;
@@ -63,8 +60,6 @@ struct OpenedStore {
   // The last batch of the earlier boots. After damage, which has rules of its own, it is the highest number.
   BatchNumber last_batch = 0;
   SavedIndexes indexes = {};
-  // An older release has made the store, and its disk has not had the whole default reserve free since then.
-  bool has_old_reserve = false;
 };
 
 // With kPlain, where that finds damage, once more with kSetDamagedAside. INVALID_ARGUMENT when there is no

@@ -99,10 +99,6 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  const Member* member = ring().description().find_member(node);
                  return member == nullptr ? hex(node.value) : member->name;
                }),
-      driver_([this](const Member& member) {
-        const Features* features = greetings_.features_of(member);
-        return features != nullptr && features->contains(kVoteBatchesFeature);
-      }),
       newcomers_(
           {.self = settings_.self.node,
            .ring = [this]() -> const Ring& { return ring(); },
@@ -122,9 +118,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  learn_from_states();
                },
            .wall_now = [this] { return cluster_time().now; },
-           .now = [this] { return environment_.clock.now(); },
-           .knows_sites = settings_.self.features.contains(kSitesFeature),
-           .features_of = features_of()},
+           .now = [this] { return environment_.clock.now(); }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -250,8 +244,8 @@ void ClusterMember::start(std::function<void(Status)> greeted) {
     if (!status.ok()) return greeted(std::move(status));
     // Until the members hear of it, they send the updates of this node's keys to the next owner.
     if (!planted(Plant::kAnnounceStartLate)) announce_fitness();
-    if (!may_have_peers() && data_plane_.retire_boots_alone())
-      add_retirement_feature(environment_.clock.now());
+    if (!may_have_peers()) data_plane_.retire_boots_alone();
+    add_standard_features(environment_.clock.now());
     greeted(std::move(status));
   });
 }
@@ -260,7 +254,7 @@ void ClusterMember::on_new_boot(NodeId node, Boot boot) {
   callbacks_.on_boot(node, boot);
   traffic_.gate().forget(node);
   data_plane_.on_boot(node);
-  if (!view_.running_boots.empty()) is_view_calm_ = false;
+  is_view_calm_ = false;
 }
 
 void ClusterMember::on_greeted_by(const PeerHello& hello) {
@@ -474,7 +468,7 @@ void ClusterMember::update_own_state(Time now) {
   state_updated_at_ = now;
   absences_.look(ring_view(), now);
   gossip_->set_own(own_state());
-  // A member of release 0.3.0 would pass this state on without its fitness.
+  // Gossip alone would take several rounds to tell all members that they must avoid this node.
   if (!view_.is_fit(self())) {
     for (const NodeId node : others_) {
       if (view_.is_reachable(node)) traffic_.send(node, StateDeltas{{gossip_->own()}, {}});
@@ -482,26 +476,19 @@ void ClusterMember::update_own_state(Time now) {
   }
   // Records would pile up in front of a disk that hangs.
   if (data_plane_.disk_fitness() != Fitness::kDiskHangs) keep_sync_progress();
-  update_boots(now);
+  data_plane_.set_boots(greetings_.lives_met().agreed(ring().description(), *gossip_, gossip_->own()));
+  add_standard_features(now);
   renew_ring(now);
 }
 
-void ClusterMember::update_boots(Time now) {
-  const RingDescription& ring = this->ring().description();
-  BootClosing::Boots boots = greetings_.lives_met().agreed(ring, *gossip_, gossip_->own());
-  boots.retires = check_unasked_feature(ring, kRetiredBootsFeature, features_of()).ok();
-  data_plane_.set_boots(std::move(boots));
-  if (data_plane_.retirement().needs_feature()) add_retirement_feature(now);
-}
-
-// A failure is not reported, because the next call tries again.
-void ClusterMember::add_retirement_feature(Time now) {
-  const RingDescription& ring = this->ring().description();
-  if (ring.features.contains(kRetiredBootsFeature) || !changer_.idle() ||
-      !check_unasked_feature(ring, kRetiredBootsFeature, features_of()).ok())
+// The ring changer adds the features to every edit. A failure is not reported, because the next call tries
+// again.
+void ClusterMember::add_standard_features(Time now) {
+  if (ring().description().has_standard_features() || !changer_.idle() || greetings_.is_starting() ||
+      !lacking_voters().empty())
     return;
-  change_ring(with_unasked_feature(kRetiredBootsFeature, features_of()), now + RingDriver::kTurn,
-              [](const Status&) {});
+  const auto unchanged = [](const RingDescription& ring) -> Result<RingDescription> { return ring; };
+  change_ring(unchanged, now + RingDriver::kTurn, [](const Status&) {});
 }
 
 // A failure is not reported, because the next call tries again.
@@ -514,10 +501,6 @@ void ClusterMember::renew_ring(Time now) {
         "catches up; that needs a majority of the voters");
   }
   change_ring(renewed(settings_.self.boot), now + RingDriver::kTurn, [](const Status&) {});
-}
-
-FeaturesOf ClusterMember::features_of() const {
-  return [this](const Member& member) { return greetings_.features_of(member); };
 }
 
 void ClusterMember::limit_transfers(uint64_t bytes_per_second) {
@@ -641,7 +624,7 @@ void ClusterMember::update_view() {
   view.older = older_members();
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
-  if (ring().description().features.contains(kAtomicWritesFeature)) view.running_boots = running_boots();
+  view.running_boots = running_boots();
   assume_other_sites_are_far(view);
   add_fitness(*gossip_, others_, fewest_copies_in_a_scope(ring()), view);
   is_view_calm_ = view.unreachable.empty() && view.unfit.empty() && detector_->is_calm();
@@ -713,7 +696,8 @@ void ClusterMember::fail_all(const Status& why) {
 
 void ClusterMember::use_feature(const std::string& feature, Time deadline, RingChanger::Done done) {
   if (ring().description().features.contains(feature)) return done({});
-  change_ring(with_feature(feature, features_of()), deadline, std::move(done));
+  const auto features_of = [this](const Member& member) { return greetings_.features_of(member); };
+  change_ring(with_feature(feature, features_of), deadline, std::move(done));
 }
 
 void ClusterMember::call_roll(RollCall::Read read) {

@@ -88,7 +88,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void on_gossip(NodeId from, GossipMessage message);  // from this node too
 
   void change_ring(RingEdit edit, Time deadline, RingChanger::Done done);
-  // Call before a feature is used (base/ring/features.h). Once `done` gets OK, the ring lists the feature.
+  // Call this before using a feature that the previous release lacks. Once `done` gets OK, the ring lists it.
   void use_feature(const std::string& feature, Time deadline, RingChanger::Done done);
   // Like change_ring, but `done` also waits until the other members have the new ring (ring_spread.h).
   void change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done);
@@ -170,10 +170,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void assume_other_sites_are_far(ClusterView& view) const;
   void apply_round_trips();
   void update_own_state(Time now);
-  void update_boots(Time now);
-  void add_retirement_feature(Time now);
+  void add_standard_features(Time now);
   void renew_ring(Time now);
-  FeaturesOf features_of() const;
   void pace_transfers();
   void update_clock(Time now);
   void look_at_clock();

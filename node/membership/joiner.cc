@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "replication/topology/labels.h"
 
 namespace ringkv {
 namespace {
@@ -42,27 +41,10 @@ std::string seed_failure_text(const Address& seed, const std::string& name, cons
   return cat(seed, " is up but can't admit ", name, ": ", failure.message());
 }
 
-Joiner::Settings with_labels_announced(Joiner::Settings settings) {
-  JoinRequest& request = settings.request;
-  Member self{.name = request.name};
-  set_site_and_host(self, request.site, request.host);
-  if (is_labelled(self)) request.protocol += kLabelledJoinOffset;
-  return settings;
-}
-
-// Every release without sites quotes the protocol version that it refuses. Later ones leave the offset out.
-bool is_refused_for_labels(const JoinRequest& request, const Status& answer) {
-  return request.protocol > kLabelledJoinOffset && answer.code() == StatusCode::kInvalidArgument &&
-         answer.message().find(cat("protocol ", request.protocol, " ")) != std::string::npos;
-}
-
 }  // namespace
 
 Joiner::Joiner(PeerLinks& links, Log& log, Settings settings, Done done)
-    : links_(links),
-      log_(log),
-      settings_(with_labels_announced(std::move(settings))),
-      done_(std::move(done)) {}
+    : links_(links), log_(log), settings_(std::move(settings)), done_(std::move(done)) {}
 
 Joiner::~Joiner() { *alive_ = false; }
 
@@ -104,10 +86,6 @@ void Joiner::on_answer(size_t seed_index, JoinAnswer answer) {
   const Address& seed = settings_.seeds[seed_index];
   asking_ = false;
   if (!done_) return;
-  if (is_refused_for_labels(settings_.request, answer.status)) {
-    answer.status = unavailable(cat("its release lacks the feature ", kSitesFeature,
-                                    ", which --site and --host need. Upgrade all members first"));
-  }
   if (is_final(answer.status)) {
     if (!answer.status.ok())
       answer.status = answer.status.with_message(cat(seed, " refuses: ", answer.status.message()));

@@ -65,8 +65,8 @@ Status check_settings(const JoinRequest& request, const std::string& site, const
                        [](PlacerKind placer) { return std::string(name_of(placer)); });
 }
 
-Status check_versions(const JoinRequest& request, bool knows_sites) {
-  const uint32_t protocol = knows_sites ? request.protocol % kLabelledJoinOffset : request.protocol;
+Status check_versions(const JoinRequest& request) {
+  const uint32_t protocol = request.protocol % kLabelledJoinOffset;
   if (protocol != kProtocolVersion || request.format != kFormatVersion) {
     return invalid_argument(cat("the joining node has protocol ", protocol, " and data format ",
                                 request.format, ", but this cluster has protocol ", kProtocolVersion,
@@ -190,8 +190,7 @@ JoinAnswer Newcomers::accepted(const JoinRequest& request) const {
 
 void Newcomers::on_join(const JoinRequest& request, Answer answer) {
   const RingDescription& ring = member_.ring().description();
-  if (Status status = check_versions(request, member_.knows_sites); !status.ok())
-    return answer(refusal(std::move(status)));
+  if (Status status = check_versions(request); !status.ok()) return answer(refusal(std::move(status)));
   if (Status status = check_features(ring, request.name, request.features); !status.ok())
     return answer(refusal(std::move(status)));
   if (Status status = check_proof(request); !status.ok()) return answer(refusal(std::move(status)));
@@ -249,32 +248,12 @@ void Newcomers::enqueue(const JoinRequest& request, const Answer& answer) {
   if (!joiner.ok()) return answer(refusal(joiner.status()));
   if (Status status = check_voters(admitted_alone(request)); !status.ok())
     return answer(refusal(std::move(status)));
-  if (is_labelled(joiner->member) && !ring.features.contains(kSitesFeature))
-    return record_sites_first(request, answer);
   // A node that is told to wait doesn't give up. That is wrong while the members fail to agree.
   const auto answer_honestly = [this, answer](JoinAnswer given) {
     answer(given.not_yet && !undecided_.ok() ? refusal(undecided_) : std::move(given));
   };
   queue_.add(request, answer_honestly, member_.now());
   propose_if_due(member_.now());
-}
-
-// The feature shuts older releases out for good, so it is recorded only if the node would then be admitted.
-void Newcomers::record_sites_first(const JoinRequest& request, const Answer& answer) {
-  const auto edit = [record = with_feature(kSitesFeature, member_.features_of),
-                     admit = guarded(request, admitted_alone(request))](
-                        const RingDescription& ring) -> Result<RingDescription> {
-    Result<RingDescription> next = record(ring);
-    if (!next.ok()) return next;
-    if (const Result<RingDescription> trial = admit(*next); !trial.ok()) return trial.status();
-    return next;
-  };
-  member_.change_ring(edit, [this, alive = alive_, request, answer](Status status) {
-    if (!*alive) return;
-    if (!status.ok()) return answer(refusal_by_ring(std::move(status)));
-    // The ring changer is still in its own call, so the next tick proposes the join.
-    queue_.add(request, answer, member_.now());
-  });
 }
 
 void Newcomers::on_tick(Time now) {

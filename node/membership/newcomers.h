@@ -19,7 +19,7 @@
 #include "node/membership/ring_changer.h"
 #include "node/peer/peer_links.h"
 #include "replication/ring/ring.h"
-#include "replication/topology/ring_features.h"
+#include "replication/topology/ring_edits.h"
 
 namespace ringkv {
 
@@ -36,8 +36,6 @@ class Newcomers {
     std::function<void(const PeerState&)> learn;  // where the new member is
     std::function<WallMicros()> wall_now;
     std::function<Time()> now;
-    bool knows_sites = true;  // Its release lists kSitesFeature.
-    FeaturesOf features_of = {};
   };
   using Answer = std::function<void(JoinAnswer)>;
 
@@ -51,7 +49,6 @@ class Newcomers {
   void on_new_name(const JoinRequest& request, const Answer& answer);
   void reach_back(const JoinRequest& request, const Answer& answer);
   void enqueue(const JoinRequest& request, const Answer& answer);
-  void record_sites_first(const JoinRequest& request, const Answer& answer);
   void propose_if_due(Time now);
   RingDescription with_queue_admitted(const RingDescription& ring);
   void on_decided(const Status& status);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/ring/features_in_use.h"
 #include "base/text.h"
 #include "node/membership/first_members.h"
 #include "replication/topology/ring_keys.h"
@@ -15,6 +16,7 @@ Result<RingDescription> RingChanger::next_of(const Change& change, const Ring& r
   Result<RingDescription> next = change.edit(present);
   if (next.ok()) next = without_departed_keys(present, *std::move(next));
   if (next.ok()) next = opened_if_shrunk(present, *std::move(next));
+  if (next.ok()) next = with_features_in_use(*std::move(next));
   if (!next.ok() || *next == present) return next;
   const Member* self = present.find_member(self_);
   if (self != nullptr && next->find_member(self_) == nullptr) {

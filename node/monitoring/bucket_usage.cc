@@ -11,7 +11,7 @@
 namespace ringkv {
 namespace {
 
-// Members of older releases read the first three.
+// Other members read these names from this node's statistics.
 constexpr const char* kCensusTaken = "census.taken";
 constexpr const char* kCensusShare = "census.share";
 constexpr const char* kCensusEstimated = "census.estimated";
@@ -50,8 +50,7 @@ class UsageSum {
  public:
   void add(const std::string& member, ClientReply reply) {
     auto* statistics = get_body_if<Statistics>(&reply.body);
-    if (statistics == nullptr) return unreachable_.push_back(member);
-    if (!has_usage(*statistics)) return without_usage_.push_back(member);
+    if (statistics == nullptr || !statistics->contains(kCensusTaken)) return unreachable_.push_back(member);
     if (statistics->at(kCensusTaken) == 0) counting_.push_back(member);
     if (const auto partitions = statistics->find(kRingPartitions); partitions != statistics->end())
       ring_partitions_ = static_cast<uint32_t>(partitions->second);
@@ -75,9 +74,9 @@ class UsageSum {
     const bool is_estimate = sum(kCensusEstimated) > 0 || copies != std::floor(copies);
     return one_line({{"buckets", rows},
                      {"estimated", is_estimate && !has_first_owners()},
-                     {"partial", !unreachable_.empty() || !without_usage_.empty() || !counting_.empty()},
+                     {"partial", !unreachable_.empty() || !counting_.empty()},
                      {"unreachable", unreachable_},
-                     {"without_usage", without_usage_},
+                     {"without_usage", Json::array()},
                      {"counting", counting_}});
   }
 
@@ -102,7 +101,6 @@ class UsageSum {
   Statistics sums_;
   uint32_t ring_partitions_ = 1;
   std::vector<std::string> unreachable_;
-  std::vector<std::string> without_usage_;
   std::vector<std::string> counting_;
 };
 
@@ -205,8 +203,6 @@ BucketUsage::KeyEstimate BucketUsage::estimate_of_one_copy(const NodeSight& node
   const RowCounts counts = totals_of(node, bucket).copies;
   return {static_cast<double>(counts.keys) / share, static_cast<double>(counts.expiring_keys) / share};
 }
-
-bool has_usage(const Statistics& statistics) { return statistics.contains(kCensusTaken); }
 
 void gather_usage(const HttpCallPtr& call, const std::vector<std::string>& members,
                   const SharedResponse::Respond& respond) {

@@ -56,9 +56,6 @@ class BucketUsage {
   Time review_at_ = Time::min();
 };
 
-// Returns whether these statistics come from a release that has BucketUsage.
-bool has_usage(const Statistics& statistics);
-
 // Gathers the response of /v1/usage.
 void gather_usage(const HttpCallPtr& call, const std::vector<std::string>& members,
                   const SharedResponse::Respond& respond);

@@ -44,13 +44,12 @@ std::string history_json(const std::vector<std::string>& members, std::vector<Cl
   std::vector<HistoryReport> reports;
   std::vector<std::string> reporters;
   std::vector<std::string> unreachable;
-  std::vector<std::string> without_history;  // they run a release that answers with another report
   for (size_t i = 0; i < members.size(); ++i) {
     if (auto* report = get_body_if<HistoryReport>(&replies[i].body)) {
       reports.push_back(std::move(*report));
       reporters.push_back(members[i]);
     } else {
-      (replies[i].status.ok() ? without_history : unreachable).push_back(members[i]);
+      unreachable.push_back(members[i]);
     }
   }
   const MergedHistory merged = merge_histories(reports, asked_at);
@@ -65,7 +64,7 @@ std::string history_json(const std::vector<std::string>& members, std::vector<Cl
                    {"samples", samples_json(merged)},
                    {"members", of_members},
                    {"unreachable", unreachable},
-                   {"without_history", without_history}});
+                   {"without_history", Json::array()}});
 }
 
 std::string peer_statistic(std::string_view peer, std::string_view figure) {
@@ -124,13 +123,8 @@ std::string node_json(Json page, const std::vector<std::string>& members, Statis
                   {"reserve_bytes", static_cast<uint64_t>(statistics["disk.reserve_bytes"])},
                   {"puts_refused", statistics["disk.puts_refused"] != 0}};
   page["process"] = history.process ? process_json(*history.process) : Json(nullptr);
-  // Peers, warnings and usage are reported since the same release.
-  const bool is_recent = has_usage(statistics);
-  page["peers"] = is_recent ? peers_json(members, statistics) : Json(nullptr);
-  page["warnings"] = is_recent ? warnings_json(history.warnings) : Json(nullptr);
-  if (!is_recent)
-    page["warnings_unavailable"] =
-        "This node runs an older release, which reports no warnings. Read its log.";
+  page["peers"] = peers_json(members, statistics);
+  page["warnings"] = warnings_json(history.warnings);
   return one_line(page);
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/bytes.h"
 #include "base/ring/sites.h"
 #include "node/monitoring/site_report.h"
 #include "replication/topology/plan_outline.h"
@@ -218,17 +217,6 @@ Survey survey_of(const Life& life, const ClusterMember& member, const ClientSurv
   for (const Member& one : ring.members)
     survey.members.push_back(
         {one.name, member.view().is_reachable(one.node), life.hints().counted_for(one.node)});
-  ByteWriter digests(survey.digests);
-  for (Partition partition = 0; request.digests && partition < survey.partitions; ++partition) {
-    const std::vector<NodeId> owners = life.ring_view().owners_of(partition);
-    if (std::find(owners.begin(), owners.end(), member.self()) == owners.end() ||
-        !life.wholeness().is_whole(partition))
-      continue;
-    const Hash128& hash = life.store().leaves().partition_hash(partition);
-    survey.digested_partitions.push_back(partition);
-    digests.u64(hash.low);
-    digests.u64(hash.high);
-  }
   return survey;
 }
 

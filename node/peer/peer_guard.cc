@@ -12,9 +12,6 @@
 namespace ringkv {
 namespace {
 
-// Nodes of release 0.2.0 recognize the refusal by these words.
-constexpr std::string_view kClusterUsesTls = "the cluster uses TLS";
-
 Status check_proof_of_node(const RingDescription& ring, NodeId node, const VerifiedIdentity& proved) {
   const Member* member = ring.find_member(node);
   if (member == nullptr) return forbidden("the ring does not list it");
@@ -75,7 +72,7 @@ Status PeerGuard::refusal_of(const PeerHello& hello, const VerifiedIdentity& pro
   const bool has_later_ring = std::tie(hello.lineage, hello.epoch) > std::tie(ring.lineage, ring.epoch);
   const bool may_pass = has_later_ring || !proved.encrypted || !ring.security.domain.empty();
   return Status(may_pass ? StatusCode::kUnavailable : StatusCode::kForbidden,
-                cat(kClusterUsesTls, ", and the node that greets as ", escaped(hello.name),
+                cat("the cluster uses TLS, and the node that greets as ", escaped(hello.name),
                     " has not proved that it is that member: ", why.message()))
       .with_reason(StatusReason::kMemberNotProved);
 }

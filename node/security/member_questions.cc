@@ -7,12 +7,6 @@ namespace ringkv {
 
 void MemberQuestions::ask(const Member& other, SecurityAction action, Duration patience, Done done) {
   if (!member_.is_up(other.node)) return done(unavailable("it is down"));
-  // An older release would close the connection on a request that it does not know.
-  if (!life_.ring().description().features.contains(kTlsFeature)) {
-    const Features* features = member_.greetings().features_of(other);
-    if (features == nullptr) return done(unavailable("it has not been in contact yet"));
-    if (!features->contains(kTlsFeature)) return done(forbidden("it runs a release without TLS"));
-  }
   auto on_reply = [alive = std::weak_ptr<bool>(alive_), done = std::move(done)](const ClientReply& reply) {
     if (alive.expired()) return;
     if (const auto* report = get_body_if<SecurityReport>(&reply.body)) return done(*report);

@@ -59,10 +59,7 @@ void record_keys(const SecurityCall& call, RingSecurity security) {
     if (call.failed(authority.status())) return;
     security.authorities.push_back({*authority});
   }
-  const auto features_of = [&member = call.member](const Member& other) {
-    return member.greetings().features_of(other);
-  };
-  call.change_ring(enabled_tls(std::move(security), features_of), answer_once_keys_have_spread);
+  call.change_ring(enabled_tls(std::move(security)), answer_once_keys_have_spread);
 }
 
 // There is no way back, and a member whose certificate the others don't accept would be cut off. So this node

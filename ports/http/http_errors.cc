@@ -44,7 +44,6 @@ unsigned http_status_of(StatusCode code) {
 const char* further_reason_name(StatusReason reason) {
   if (reason == StatusReason::kNoSuchBucket) return "NO_SUCH_BUCKET";
   if (reason == StatusReason::kNodeStopping) return "NODE_STOPPING";
-  if (reason == StatusReason::kAtomicUnsupported) return "ATOMIC_UNSUPPORTED";
   if (reason == StatusReason::kAtomicTooLarge) return "ATOMIC_TOO_LARGE";
   return nullptr;
 }

@@ -53,7 +53,6 @@ void ClientDoor::write_answer(ConnectionId id, Connection& connection, uint64_t 
   budget_.on_answered(id);
 }
 
-// A client before release 0.4.0 ignores this frame, because it answers none of its requests.
 void ClientDoor::announce_stop(const Status& why) {
   announced_stop_ = why;
   for (const auto& [id, connection] : connections_) {

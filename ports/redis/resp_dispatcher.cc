@@ -7,7 +7,6 @@
 #include <variant>
 
 #include "base/environment/listeners.h"
-#include "base/ring/features.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
 #include "ports/redis/atomic/atomic_job.h"
@@ -43,14 +42,6 @@ std::unique_ptr<RespJob> atomic_job_of(RespCall call, const RespSession& session
     return resp_job_of(std::move(calls.front()), session.selection);
   };
   return resp_atomic_job(std::move(work));
-}
-
-// A read can see half of an atomic write only if the cluster has had one. Until then, it must not enable
-// atomic writes, because that changes the ring and prevents a downgrade.
-bool can_read_key_by_key(const RespCall& call, const RespSession& session) {
-  const bool is_plain_read = (call.command->flags & kRespWrites) == 0 && !resp_needs_copies(call);
-  const RingDescription* ring = session.port.settings.ring();
-  return is_plain_read && ring != nullptr && !ring->features.contains(kAtomicWritesFeature);
 }
 
 RespTask task_of(RespCall call, const RespSession& session, bool is_atomic) {
@@ -111,8 +102,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   }
   // The command may have to wait for its key, while a later EVALSHA on another key starts.
   if (std::holds_alternative<RespScript>(command.action)) resp_cache_script_of(call, session_);
-  const bool runs_atomically = is_atomic && !can_read_key_by_key(call, session_);
-  return task_of(std::move(call), session_, runs_atomically);
+  return task_of(std::move(call), session_, is_atomic);
 }
 
 size_t RespDispatcher::held_bytes() const {

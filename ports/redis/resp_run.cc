@@ -44,14 +44,7 @@ void RespRun::on_reply(uint64_t request, const ClientReply& reply) {
     --unanswered_writes_;
     may_have_written_ = may_have_written_ || code == StatusCode::kOk || code == StatusCode::kUnknownOutcome;
   }
-  if (failure_.ok()) {
-    failure_ = job_->on_reply(*this, tag_of(request), reply);
-    // A cluster with older members forbids updates. That is not a matter of the caller's rights.
-    if (is_write && code == StatusCode::kForbidden &&
-        reply.status.reason() != StatusReason::kAtomicUnsupported &&
-        session().caller->principal.has(Role::kWrite, session().selection.bucket()))
-      failure_ = invalid_argument(reply.status.message());
-  }
+  if (failure_.ok()) failure_ = job_->on_reply(*this, tag_of(request), reply);
   end_if_answered();
 }
 

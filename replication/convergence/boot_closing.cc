@@ -11,9 +11,7 @@
 namespace ringkv {
 namespace {
 
-constexpr Duration kClosePause =
-    std::chrono::milliseconds(100);                       // a walk over the floors of limited partitions
-constexpr Duration kListPause = std::chrono::minutes(1);  // a walk over the floors of all partitions
+constexpr Duration kClosePause = std::chrono::milliseconds(100);  // between walks over limited partitions
 
 }  // namespace
 
@@ -41,11 +39,9 @@ void BootClosing::start_over(Time now) {
   look_.reset();
   hints_until_.reset();
   look_at_ = now + kSettles;
-  list_at_ = now;
 }
 
-void BootClosing::tick(Moment moment, const WaitingRecords::BlockedBy& blocking,
-                       const LastComplete& last_complete, MessageOutbox& outbox) {
+void BootClosing::tick(Moment moment, const LastComplete& last_complete, MessageOutbox& outbox) {
   const Ring& ring = environment_.view.ring();
   if (epoch_ != ring.epoch()) {
     epoch_ = ring.epoch();
@@ -54,27 +50,19 @@ void BootClosing::tick(Moment moment, const WaitingRecords::BlockedBy& blocking,
   }
   if (!boots_.all_met || boots_.digest == 0 || ring.description().change) return;
   if (clear_digest_ != boots_.digest) return look(moment, outbox);
-  bool awaits_hints = !boots_.all_without_hints;
-  if (planted(Plant::kCloseBeforeRounds)) awaits_hints = false;
-  if (awaits_hints) return all_clear_since_.reset();
+  if (!boots_.all_without_hints) return all_clear_since_.reset();
   if (!all_clear_since_) all_clear_since_ = moment.now;
-  if (moment.now < close_at_ || (boots_.retires && environment_.store.floors().closed().empty())) return;
+  if (moment.now < close_at_ || environment_.store.floors().closed().empty()) return;
   close_at_ = moment.now + kClosePause;
-  const std::vector<Actor> ended =
-      boots_.retires ? std::vector<Actor>() : to_close(moment.now, blocking, last_complete);
   const std::vector<Partition> limited = limited_partitions();
-  if (ended.empty() && limited.empty()) return;
-  bool awaits_rounds = !may_close(Time::min(), last_complete);
-  if (planted(Plant::kCloseBeforeRounds)) awaits_rounds = false;
-  if (awaits_rounds) return;
+  if (limited.empty()) return;
+  if (!may_close(Time::min(), last_complete)) return;
   leave_out_foreign();
-  environment_.store.close_lives(ended);
   // Where closed lives didn't count until now, since the data had gone with a move: they do from now on, for
   // the same reasons.
   for (const Partition partition : limited)
     environment_.store.raise_floor(partition, {}, {}, environment_.store.floors().closed());
   outbox.staged();
-  environment_.statistics.lives_closed += ended.size();
   environment_.floors_raised = true;
 }
 
@@ -167,6 +155,7 @@ std::vector<NodeId> BootClosing::other_owners() const {
 }
 
 bool BootClosing::may_close(Time since, const LastComplete& last_complete) const {
+  if (planted(Plant::kCloseBeforeRounds)) return true;
   if (!all_clear_since_ || !boots_.all_met || !boots_.all_without_hints) return false;
   since = std::max(since, *all_clear_since_ + kSettles);
   if (planted(Plant::kEarlyRounds)) since = Time::min();
@@ -174,34 +163,6 @@ bool BootClosing::may_close(Time since, const LastComplete& last_complete) const
     const std::optional<Time> begun = last_complete(node);
     return begun && *begun > since;
   });
-}
-
-std::vector<Actor> BootClosing::to_close(Time now, const WaitingRecords::BlockedBy& blocking,
-                                         const LastComplete& last_complete) {
-  std::set<Actor> ended;
-  for (const auto& [actor, blocked] : blocking) ended.insert(actor);
-  if (now >= list_at_) {
-    list_at_ = now + kListPause;
-    listed_ = listed_in_floors();
-  }
-  if (listed_.size() > kEndedLivesListed) ended.insert(listed_.begin(), listed_.end());
-  const FloorTable& floors = environment_.store.floors();
-  std::erase_if(ended, [&](const Actor& actor) { return !is_over(actor) || floors.is_closed(actor); });
-  std::erase_if(seen_at_,
-                [&](const auto& seen) { return !is_over(seen.first) || floors.is_closed(seen.first); });
-  for (const Actor& actor : ended) seen_at_.try_emplace(actor, now);
-  std::erase_if(ended, [&](const Actor& actor) { return !was_replaced(actor, last_complete); });
-  return {ended.begin(), ended.end()};
-}
-
-bool BootClosing::was_replaced(const Actor& actor, const LastComplete& last_complete) const {
-  const bool is_other_member =
-      std::any_of(boots_.latest.begin(), boots_.latest.end(), [&](const Actor& latest) {
-        return latest.node == actor.node && latest.node != environment_.settings.self;
-      });
-  if (!is_other_member) return true;
-  const std::optional<Time> begun = last_complete(actor.node);
-  return begun && *begun > seen_at_.at(actor);
 }
 
 std::vector<Partition> BootClosing::limited_partitions() const {
@@ -215,20 +176,6 @@ std::vector<Partition> BootClosing::limited_partitions() const {
       limited.push_back(partition);
   }
   return limited;
-}
-
-std::vector<Actor> BootClosing::listed_in_floors() const {
-  const RecordStore& store = environment_.store;
-  std::set<Actor> listed;
-  const auto add = [&](const VersionVector& floor) {
-    for (const VersionVector::Entry& entry : floor.entries()) {
-      if (is_over(entry.actor) && !store.floors().is_closed(entry.actor)) listed.insert(entry.actor);
-    }
-  };
-  add(store.own_lives().vector);
-  for (Partition partition = 0; partition < environment_.view.ring().partitions(); ++partition)
-    add(store.floors().floor(partition));
-  return {listed.begin(), listed.end()};
 }
 
 }  // namespace ringkv

@@ -15,8 +15,9 @@
 // owner decides that by itself: a closed life is a part of the floor that rounds carry to the others. Only
 // this waits for members that are down.
 //
-// This class closes lives by itself only until the cluster retires boots. From then on it only establishes
-// the conditions, and BootRetirement closes whole batches under them.
+// This class establishes the conditions, and BootRetirement closes whole batches under them. Releases up to
+// 0.7.0 have also closed boots one by one. Under the same conditions, this class lets those count in a
+// partition that the node has gained since.
 //
 // All that is true of the partitions that it owns then, and of no others. Whoever claimed it of one that he
 // comes to own later would take all its old values for deleted, and have the other owners erase them.
@@ -24,13 +25,11 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "replication/convergence/convergence_environment.h"
-#include "replication/convergence/waiting_records.h"
 
 namespace ringkv {
 
@@ -51,7 +50,6 @@ class BootClosing {
     bool all_without_hints = false;  // and that it keeps no hint of another life
     std::vector<NodeId> missing;     // members that don't say so: for people
     uint64_t epoch = 0;
-    bool retires = false;  // The ring has the feature retired-boots, or nothing keeps it from getting it.
     // The head of the list of retired boots, if every member reports the same; and whether all have closed
     // it.
     std::optional<uint64_t> retired_head = {};
@@ -69,9 +67,7 @@ class BootClosing {
   // A member has another life: what was known of all lives is no longer so.
   void on_boot(Moment moment);
   bool on(const HintsRead& read, Moment moment, MessageOutbox& outbox);  // false: another's
-  // `blocking`: lives for whose dots records wait.
-  void tick(Moment moment, const WaitingRecords::BlockedBy& blocking, const LastComplete& last_complete,
-            MessageOutbox& outbox);
+  void tick(Moment moment, const LastComplete& last_complete, MessageOutbox& outbox);
 
   // The digest for which this node has looked through its hints; 0: none.
   uint64_t boots_without_hints() const { return clear_digest_; }
@@ -98,10 +94,6 @@ class BootClosing {
 
   bool has_life_over(const HintSlice& slice) const;
   std::vector<NodeId> other_owners() const;
-  std::vector<Actor> to_close(Time now, const WaitingRecords::BlockedBy& blocking,
-                              const LastComplete& last_complete);
-  bool was_replaced(const Actor& actor, const LastComplete& last_complete) const;
-  std::vector<Actor> listed_in_floors() const;
   std::vector<Partition> limited_partitions() const;
 
   ConvergenceEnvironment& environment_;
@@ -116,9 +108,6 @@ class BootClosing {
 
   std::optional<Time> all_clear_since_;
   Time close_at_{};
-  Time list_at_{};
-  std::vector<Actor> listed_;      // as of the last walk
-  std::map<Actor, Time> seen_at_;  // first, of those that may be closed
 };
 
 }  // namespace ringkv

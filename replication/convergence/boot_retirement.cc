@@ -37,8 +37,8 @@ void BootRetirement::tick(Time now, const Blocking& blocking, const BootClosing:
   note_candidates(now, blocking);
   const BootClosing::Boots& boots = closing_.boots();
   const Ring& ring = environment_.view.ring();
-  if (!boots.retires || !boots.all_met || boots.epoch != ring.epoch() || ring.description().change) {
-    needs_feature_ = false;
+  if (!ring.description().features.contains(kRetiredBootsFeature) || !boots.all_met ||
+      boots.epoch != ring.epoch() || ring.description().change) {
     report_at_.reset();
     agreement_.reset();
     return;
@@ -46,10 +46,6 @@ void BootRetirement::tick(Time now, const Blocking& blocking, const BootClosing:
   report_ended(now, last_complete, outbox);
   append(now, outbox);
   close(now, last_complete, outbox);
-}
-
-bool BootRetirement::has_feature() const {
-  return environment_.view.ring().description().features.contains(kRetiredBootsFeature);
 }
 
 // ---- What this node has closed
@@ -146,8 +142,8 @@ bool BootRetirement::is_due() const {
   const std::vector<Actor>& closed = environment_.store.floors().closed();
   return is_blocked_ ||
          named_.size() > (has_large_last_batch(retired()) ? 0 : BootClosing::kEndedLivesListed) ||
-         (has_feature() && std::any_of(closed.begin(), closed.end(),
-                                       [this](const Actor& boot) { return named_.contains(boot); }));
+         std::any_of(closed.begin(), closed.end(),
+                     [this](const Actor& boot) { return named_.contains(boot); });
 }
 
 // A boot that nobody has told of may be a new one, even of a new member. So every member must have answered a
@@ -170,17 +166,13 @@ NodeId BootRetirement::appender() const { return closing_.boots().latest.front()
 void BootRetirement::report_ended(Time now, const BootClosing::LastComplete& last_complete,
                                   MessageOutbox& outbox) {
   std::vector<Actor> ended = is_due() ? proven_ended(last_complete) : std::vector<Actor>();
-  if (ended.empty()) {
-    needs_feature_ = false;
-    return report_at_.reset();
-  }
+  if (ended.empty()) return report_at_.reset();
   const bool is_follow_up = has_large_last_batch(retired());
   if (!report_at_) report_at_ = is_follow_up ? now : now + kReportPause;
   if (now < *report_at_) return;
-  needs_feature_ = !has_feature();
   bool is_awaited = closing_.boots().all_closed_head || is_follow_up;
   if (planted(Plant::kHurryBatch)) is_awaited = true;
-  if (needs_feature_ || !is_awaited) return;
+  if (!is_awaited) return;
   report_at_ = now + kReportPause;
   outbox.send(appender(), BootsEnded{std::move(ended)});
 }
@@ -197,7 +189,7 @@ void BootRetirement::on(const BootsEnded& ended, Time now) {
 void BootRetirement::append(Time now, MessageOutbox& outbox) {
   const BootClosing::Boots& boots = closing_.boots();
   const Mark head = retired().head();
-  if (appender() != environment_.settings.self || !has_feature() || boots.retired_head != head.digest) return;
+  if (appender() != environment_.settings.self || boots.retired_head != head.digest) return;
   bool is_head_open = !boots.all_closed_head;
   if (planted(Plant::kHurryBatch)) is_head_open = false;
   if (is_head_open || (append_at_ && now < *append_at_)) return;
@@ -247,15 +239,14 @@ void BootRetirement::add_mark_to_floors(const Mark& mark, MessageOutbox& outbox)
 
 // Nobody else holds a write of an ended boot, so there is nobody to wait for. A program that runs for less
 // than the usual pauses would otherwise never retire any.
-bool BootRetirement::retire_alone(MessageOutbox& outbox) {
+void BootRetirement::retire_alone(MessageOutbox& outbox) {
   RecordStore& store = environment_.store;
   const RingDescription& ring = environment_.view.ring().description();
   CHECK(ring.members.size() == 1);
-  const bool is_settled =
-      !ring.change && environment_.hints.counts().empty() && environment_.wholeness.incomplete() == 0;
-  if (!is_settled || store.own_lives().vector.entries().size() <= BootClosing::kEndedLivesListed)
-    return false;
-  if (planted(Plant::kLoneStoreWaitsToRetire)) return false;
+  const bool is_settled = ring.features.contains(kRetiredBootsFeature) && !ring.change &&
+                          environment_.hints.counts().empty() && environment_.wholeness.incomplete() == 0;
+  if (!is_settled || store.own_lives().vector.entries().size() <= BootClosing::kEndedLivesListed) return;
+  if (planted(Plant::kLoneStoreWaitsToRetire)) return;
   list_named_boots();
   RetiredBatch batch{.follows = retired().head()};
   for (const Actor& boot : std::exchange(named_, {})) {
@@ -263,12 +254,10 @@ bool BootRetirement::retire_alone(MessageOutbox& outbox) {
     if (!is_listed && boot != store.actor() && batch.boots.size() < RetiredBatch::kBootsMax)
       batch.boots.push_back(boot);
   }
-  if (batch.boots.size() <= BootClosing::kEndedLivesListed) return false;
-  if (!has_feature()) return true;
+  if (batch.boots.size() <= BootClosing::kEndedLivesListed) return;
   store.learn(std::move(batch));
   add_mark_to_floors(retired().head(), outbox);
   look_at_floors(outbox);
-  return false;
 }
 
 // ---- Reports

@@ -40,8 +40,8 @@ class BootRetirement {
   void tick(Time now, const Blocking& blocking, const BootClosing::LastComplete& last_complete,
             MessageOutbox& outbox);
   // Takes all three steps at once, if a batch is due. Call it only at the start of a sole member that has no
-  // peer address. Returns true if the ring first needs the feature retired-boots.
-  bool retire_alone(MessageOutbox& outbox);
+  // peer address.
+  void retire_alone(MessageOutbox& outbox);
   void on(const BootsEnded& ended, Time now);
   void on_committed(BatchNumber batch);
 
@@ -51,8 +51,6 @@ class BootRetirement {
     return stored_.is_closed && stored_.epoch == environment_.view.ring().epoch();
   }
 
-  // Returns true if a batch is due and the ring lacks the feature retired-boots.
-  bool needs_feature() const { return needs_feature_; }
   // Returns the number of ended boots that this node's floors still list individually. The node counts them
   // about once a minute.
   size_t waiting_boots() const { return named_.size(); }
@@ -79,7 +77,6 @@ class BootRetirement {
   void add_mark_to_floors(const Mark& mark, MessageOutbox& outbox);
   std::vector<Partition> owned_partitions() const;
   bool has_ended(const Actor& boot) const;
-  bool has_feature() const;
   NodeId appender() const;
   const RetiredBoots& retired() const { return environment_.store.retired(); }
 
@@ -98,7 +95,6 @@ class BootRetirement {
   // When this node first saw each ended boot that is in `named_` or that blocks the sweeper.
   std::map<Actor, Time> seen_at_;
   std::optional<Time> report_at_;
-  bool needs_feature_ = false;
 
   std::set<Actor> reported_;  // the boots reported to this node for the next batch
   std::optional<Time> append_at_;

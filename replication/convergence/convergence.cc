@@ -258,7 +258,7 @@ void Convergence::tick(Moment moment, MessageOutbox& outbox) {
   catch_up_.tick(moment.now);
   sweeper_.tick(moment, outbox);
   const BootClosing::LastComplete last_complete = [this](NodeId node) { return rounds_.last_complete(node); };
-  closing_.tick(moment, sweeper_.blocked(), last_complete, outbox);
+  closing_.tick(moment, last_complete, outbox);
   retirement_.tick(moment.now, sweeper_.blocked(), last_complete, outbox);
   former_.tick(moment, outbox);
   environment_.missing.tick(environment_.view, environment_.wholeness.incomplete() > 0,

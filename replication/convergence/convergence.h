@@ -87,7 +87,7 @@ class Convergence final : public ProtocolCore {
   uint64_t boots_without_hints() const { return closing_.boots_without_hints(); }
   // The epoch of a begun change for which all that this node is to own is here, and on disk; 0: none.
   uint64_t ready_epoch() const { return ready_.on_disk ? ready_.epoch : 0; }
-  bool retire_boots_alone(MessageOutbox& outbox) { return retirement_.retire_alone(outbox); }
+  void retire_boots_alone(MessageOutbox& outbox) { retirement_.retire_alone(outbox); }
   const BootRetirement& retirement() const { return retirement_; }
   bool awaits_new_epoch() const { return environment_.awaits_new_epoch(); }
   const FormerRanges& former() const { return former_; }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/plants.h"
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
 #include "storage/record/record_codec.h"
@@ -178,13 +177,8 @@ RangeStep PartitionRound::own_step() const {
   for (const auto& [leaf, theirs] : to_pull_) {
     if (surplus_[leaf]) step.leaves_elsewhere.push_back({static_cast<uint8_t>(leaf), theirs.hash});
   }
-  if (uses_windows() && surplus_.none()) step.entries_max = window_records() - window_.records().size();
+  if (surplus_.none()) step.entries_max = window_records() - window_.records().size();
   return step;
-}
-
-// An older source would ignore the end of each window, and list the rest of the leaf again and again.
-bool PartitionRound::uses_windows() const {
-  return environment_.view.ring().description().features.contains(kOrderedBucketsFeature);
 }
 
 // This node has listed its records in the window. Both nodes read each of them.
@@ -213,7 +207,7 @@ bool PartitionRound::on(RangeRead& read, Moment moment, MessageOutbox& outbox) {
   keep_own(read.slice);
   own_position_ = std::move(read.slice.last);
   own_listed_ = read.slice.at_end;
-  if (!is_surplus && !own_listed_ && uses_windows() && window_.is_full(window_records())) {
+  if (!is_surplus && !own_listed_ && window_.is_full(window_records())) {
     window_.end_with(own_position_);
     own_listed_ = true;
   }

@@ -101,7 +101,6 @@ class PartitionRound {
   void list_own(MessageOutbox& outbox);
   RangeStep own_step() const;
   void read_own(MessageOutbox& outbox);
-  bool uses_windows() const;
   size_t window_records() const { return environment_.settings.leaf_limits.window_records; }
   void begin_window();
   LeafSet& walked_leaves() { return walk_ == Walk::kWithRecords ? with_records_ : keys_only_; }

@@ -6,7 +6,6 @@
 
 #include "base/check.h"
 #include "base/plants.h"
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
@@ -59,7 +58,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
       !status.ok())
     return environment_.refuse(arrival, put, place.tag, std::move(status), outbox);
 
-  const bool declines_typed = !stamps_updates && may_meet_typed_value(put);
+  const bool declines_typed =
+      !stamps_updates && !put.context && put.traits().stamped_by != StampedBy::kFirstOwner;
   auto original = declines_typed ? std::make_unique<ClientPut>(put) : nullptr;
   const size_t bytes = bytes_of(put);
   Result<StampDraft> draft = draft_stamp(put, {arrival,
@@ -146,12 +146,6 @@ void Puts::resume_updates(Moment moment, MessageOutbox& outbox) {
 void Puts::note_end(PutRequest& put, MessageOutbox& outbox) {
   environment_.held_bytes -= put.asked().held_bytes;
   if (put.take_earlier_mark()) updated_buckets_.on_earlier_write_ended(put.asked().bucket, outbox);
-}
-
-bool Puts::may_meet_typed_value(const ClientPut& put) const {
-  if (put.context || put.traits().stamped_by == StampedBy::kFirstOwner) return false;
-  // A read may bring the first typed value, together with the ring that allows it.
-  return reads_versions(put) || environment_.view.ring().description().features.contains(kTypedValuesFeature);
 }
 
 void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,

@@ -81,7 +81,6 @@ class Puts {
   void wake_at(RequestNumber request, Time time);
   void wake_when_patience_ends(RequestNumber request, Time asked_at);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
-  bool may_meet_typed_value(const ClientPut& put) const;
   void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                     MessageOutbox& outbox);
   void read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox);

@@ -133,13 +133,4 @@ Result<StampDraft> draft_stamp(ClientPut& put, const StampSetting& setting) {
   return draft;
 }
 
-Status check_encoding(const ClientPut& put) {
-  if (const auto* update = std::get_if<EncodedUpdate>(&put.change))
-    return decode_update(update->bytes).status();
-  if (const auto* whole = std::get_if<EncodedImport>(&put.change))
-    return decode_import(put.key, whole->bytes).status();
-  if (const auto* run = std::get_if<EncodedRun>(&put.change)) return decode_run(run->bytes).status();
-  return {};
-}
-
 }  // namespace ringkv

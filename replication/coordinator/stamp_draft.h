@@ -29,7 +29,4 @@ struct StampSetting {
 // Moves the payload out of `put`. If it returns an error, the write must be refused with it.
 Result<StampDraft> draft_stamp(ClientPut& put, const StampSetting& setting);
 
-// Returns an error if the payload is not a valid encoding for its kind of write.
-Status check_encoding(const ClientPut& put);
-
 }  // namespace ringkv

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
 #include "base/plants.h"
 #include "base/text.h"
 
@@ -15,20 +14,6 @@ constexpr Duration kHoldTimeout = std::chrono::milliseconds(500);   // and four 
 
 void tell_pins(const std::vector<NodeId>& members, const PinRequest& request, MessageOutbox& outbox) {
   for (const NodeId member : members) outbox.send(member, PinRequest(request));
-}
-
-// An export may read any of the owners, so all of them must agree.
-std::optional<Hash128> digest_of_all_pins(const Ring& ring, Partition partition,
-                                          const std::map<NodeId, PinReply>& pins) {
-  std::optional<Hash128> agreed;
-  for (const uint16_t owner : ring.read_list(partition)) {
-    const auto pin = pins.find(ring.member(owner).node);
-    if (pin == pins.end()) return std::nullopt;
-    const auto digest = pin->second.digests.find(partition);
-    if (digest == pin->second.digests.end() || (agreed && *agreed != digest->second)) return std::nullopt;
-    agreed = digest->second;
-  }
-  return agreed;
 }
 
 uint64_t pinned_hints_for(NodeId member, const std::map<NodeId, PinReply>& pins) {
@@ -151,14 +136,6 @@ CutReport CutKeeper::report() const {
   auto carrier = std::ranges::find_if(survey.members, &SurveyedMember::up);
   if (carrier == survey.members.end()) carrier = survey.members.begin();
   carrier->hints_for += pinned_hints_for_former_members(ring, taking.pins);
-  ByteWriter digests(survey.digests);
-  for (Partition partition = 0; !ring.description().change && partition < ring.partitions(); ++partition) {
-    const std::optional<Hash128> digest = digest_of_all_pins(ring, partition, taking.pins);
-    if (!digest) continue;
-    survey.digested_partitions.push_back(partition);
-    digests.u64(digest->low);
-    digests.u64(digest->high);
-  }
   return report;
 }
 

@@ -17,8 +17,8 @@ namespace ringkv {
 class CutKeeper final : public ProtocolCore {
  public:
   struct Take {
-    std::vector<NodeId> members;  // They are reachable and have the feature.
-    Survey survey;                // of the present ring, without digests
+    std::vector<NodeId> members;  // They are reachable.
+    Survey survey;                // of the present ring
   };
 
   explicit CutKeeper(Coordinator& coordinator)

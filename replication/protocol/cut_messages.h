@@ -1,5 +1,5 @@
-// The messages between the keeper of a cut and the members (docs/internals/cuts.md). They need the feature
-// `cuts`, are valid under any ring, and are never sent again.
+// The messages between the keeper of a cut and the members (docs/internals/cuts.md). They are valid under
+// any ring, and are never sent again.
 #pragma once
 
 #include <chrono>

@@ -232,7 +232,7 @@ struct ReplicaGetReply {
   std::vector<HeldHint> hints;  // that this node keeps of the key
   std::vector<Dot> blocked_by;  // of a tombstone that stays: what of its context the floor doesn't cover yet
   bool whole = true;
-  bool typed = false;      // Only in a digest: one of the versions is typed. Older releases never say so.
+  bool typed = false;      // Only in a digest: one of the versions is typed.
   Mark mark = {};          // of the partition's floor, from before the record was read
   bool unaudited = false;  // The replica has not checked the key's leaf, so an absence may be a loss.
   bool voted = false;      // Only in a digest: this is RecordHead::voted.
@@ -282,7 +282,7 @@ struct ReplicaScanReply {
   std::vector<Actor> closed;           // in order
   bool unaudited = false;              // as in ReplicaGetReply
   uint64_t cut = 0;                    // The reply is from the pin of this cut.
-  bool selected = false;               // The owner has understood the scan's selection.
+  bool selected = false;               // The scan had a selection. Members of release 0.7.0 demand this.
   std::vector<Token> changed = {};     // as in ScanSlice
 };
 
@@ -457,7 +457,7 @@ struct RoundWalk {
   std::vector<std::string> storage_keys;  // not empty: these, and no walk
   bool records = false;                   // whole records, not only their dots
   std::vector<LeafHash> lacking;          // not empty: in order; records, and neither leaves nor keys
-  // These two are as in RangeStep. They are set only once the ring uses kOrderedBucketsFeature.
+  // These two are as in RangeStep.
   std::string through = {};
   WindowDigest known = {};
 };

@@ -53,7 +53,7 @@ struct RegisterAccept {
   std::shared_ptr<const std::string> record;
 
   // A write's revision, and the revision that it replaces. Both are zero if the round writes nothing or has
-  // found nothing, or if its proposer runs release 0.3.0. The vote doesn't depend on them.
+  // found nothing. The vote doesn't depend on them.
   struct Descent {
     uint64_t revision = 0;
     uint64_t replaced = 0;

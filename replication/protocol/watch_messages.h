@@ -1,4 +1,4 @@
-// The messages of watches (docs/internals/watches.md). Those between nodes need the feature `watch`.
+// The messages of watches (docs/internals/watches.md).
 #pragma once
 
 #include <chrono>
@@ -55,7 +55,7 @@ struct Changed {
   static constexpr size_t kGroupKeysMax = 256;
 
   std::vector<WatchTopic> topics;
-  // These are the storage keys that have changed in the topics' groups. Release 0.3.0 names none.
+  // These are the storage keys that have changed in the topics' groups.
   std::vector<std::string> group_keys = {};
   bool names_all_keys = false;
 };

@@ -9,7 +9,6 @@
 #include "base/plants.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
-#include "replication/protocol/run_records.h"
 #include "replication/replica/import_stamp.h"
 #include "replication/replica/update_stamp.h"
 #include "storage/record/storage_key.h"
@@ -44,9 +43,9 @@ Floor open_floor(const RecordStore& store, Partition partition) {
 }
 
 // A context gathers the lives of all that it follows, and at kContextActorsMax its key could never be written
-// again. Marks prevent that. Beside members of older releases there are none, and closed boots are dropped
-// instead, except those of `held`. An owner that has missed a write then keeps what that write had replaced,
-// as a sibling, until it hears a floor.
+// again. Marks prevent that. While an old store has none yet, closed boots are dropped instead, except those
+// of `held`. An owner that has missed a write then keeps what that write had replaced, as a sibling, until it
+// hears a floor.
 void shed_closed(const RecordStore& store, Partition partition, const std::vector<Dot>& held,
                  CausalContext& context) {
   constexpr size_t kLivesNamedMax = 256;
@@ -59,13 +58,6 @@ void shed_closed(const RecordStore& store, Partition partition, const std::vecto
 }
 
 }  // namespace
-
-const Place& Replica::place_of_change(const Change& change) {
-  if (const auto* put = std::get_if<StampPut>(&change)) return put->place;
-  if (const auto* merge = std::get_if<Merge>(&change)) return merge->put.place;
-  if (const auto* step = std::get_if<KeyStep>(&change)) return step->place;
-  return std::get<EraseRecord>(change).place;
-}
 
 Time Replica::deadline_of(const Change& change) {
   if (const auto* put = std::get_if<StampPut>(&change)) return put->deadline;
@@ -116,178 +108,6 @@ Status Replica::check_arriving(Merge& merge) const {
   merge.as_it_came = !merge.arriving.head.dots.empty();
   return check_room_for(merge.put.record->size());
 }
-
-// ---- runs
-
-void Replica::on(TransferPut slice, Moment moment, MessageOutbox& outbox) {
-  const uint64_t ticket =
-      runs_.open({OpenRun::Kind::kSlice, settings_.self, slice.request, slice.entries.size()});
-  RunRead read;
-  for (TransferPut::Entry& entry : slice.entries) {
-    if (planted(Plant::kSliceIgnoresFloor)) entry.floor = nullptr;
-    ReplicaPut put{.place = std::move(entry.place),
-                   .key = std::move(entry.key),
-                   .record = std::move(entry.record),
-                   .conflict = entry.conflict,
-                   .source = Source::kAntiEntropy,
-                   .sync = false,
-                   .deadline = slice.deadline,
-                   .floor = std::move(entry.floor)};
-    if (planted(Plant::kSliceKeepsVotes)) put.source = Source::kPut;
-    merge_in_run(ticket, read, std::move(put), moment, outbox);
-  }
-  read_for_run(std::move(read), slice.deadline, outbox);
-}
-
-// An incomplete owner's stamps would replace only what it holds, and its copy would count as a read.
-Status Replica::check_stamps_runs(Partition partition) const {
-  bool is_complete = wholeness_.is_whole(partition);
-  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
-  return is_complete ? Status() : not_whole().with_reason(StatusReason::kCannotPropose);
-}
-
-void Replica::on(StampRun&& run, Moment moment, MessageOutbox& outbox) {
-  CHECK(!run.stamps.empty());
-  const StampPut& first = run.stamps.front();
-  Status status = check_owned(first.place, first.key);
-  if (status.ok()) status = check_takes_run();
-  if (status.ok()) status = check_stamps_runs(first.place.partition);
-  if (!status.ok()) return outbox.send(settings_.self, StampPutAck{run.request, settings_.self, status});
-
-  const Time deadline = first.deadline;
-  const uint64_t ticket =
-      runs_.open({OpenRun::Kind::kStamps, settings_.self, run.request, run.stamps.size()});
-  statistics_.keys_of_runs += run.stamps.size();
-  RunRead read;
-  for (const StampPut& stamp : run.stamps) store_.prefetch(stamp.place);
-  for (StampPut& stamp : run.stamps) {
-    stamp.run = ticket;
-    take_in_run(ticket, read, std::move(stamp), moment, outbox);
-  }
-  read_for_run(std::move(read), deadline, outbox);
-}
-
-void Replica::on(NodeId from, RunPut put, Moment moment, MessageOutbox& outbox) {
-  const std::vector<RunRecord> records = read_run_records(*put.records);
-  const Status status =
-      records.empty() ? corruption("another node sent a malformed bulk import") : check_takes_run();
-  if (!status.ok()) return outbox.send(from, ReplicaPutAck{put.request, settings_.self, status, {}});
-
-  const uint64_t ticket = runs_.open({OpenRun::Kind::kCopies, from, put.request, records.size()});
-  statistics_.keys_of_runs += records.size();
-  RunRead read;
-  for (const RunRecord& one : records) {
-    merge_in_run(ticket, read,
-                 {.place = place_of(settings_.placement, put.bucket, one.key),
-                  .key = std::string(one.key),
-                  .record = std::make_shared<const std::string>(one.record),
-                  .conflict = put.conflict,
-                  .source = Source::kPut,
-                  .sync = false,
-                  .deadline = put.deadline},
-                 moment, outbox);
-  }
-  read_for_run(std::move(read), put.deadline, outbox);
-}
-
-// A run doesn't wait long for a slow owner, so that owner must bound its own backlog.
-Status Replica::check_takes_run() const {
-  const size_t keys = store_.staged_keys() + latches_.size();
-  if (keys >= settings_.keys_before_run_max) return overloaded(cat(keys, " keys wait for the disk"));
-  return check_room_for(kRunBytesMax);
-}
-
-void Replica::merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Moment moment,
-                           MessageOutbox& outbox) {
-  store_.prefetch(put.place);
-  Change change(std::in_place_type<Merge>, runs_.at(ticket).asker, std::move(put));
-  Merge& merge = std::get<Merge>(change);
-  merge.run = ticket;
-  if (Status status = check_arriving(merge); !status.ok()) return refuse(merge, std::move(status), outbox);
-  take_in_run(ticket, read, std::move(change), moment, outbox);
-}
-
-void Replica::take_in_run(uint64_t ticket, RunRead& read, Change&& change, Moment moment,
-                          MessageOutbox& outbox) {
-  static const std::string kAbsent;
-  const Place& place = place_of_change(change);
-  const bool is_absent = read.was_leaf_empty(place, store_);
-  bool is_pending = store_.pending(place) != 0;
-  if (planted(Plant::kRunPassesPending)) is_pending = false;
-  const bool is_behind_change = is_pending || latches_.contains(place.identity);
-  if (runs_.at(ticket).kind != OpenRun::Kind::kSlice) {
-    RunKeys& keys = statistics_.run_keys;
-    ++(is_behind_change ? keys.behind_change : is_absent ? keys.in_empty_leaf : keys.for_job);
-  }
-  if (is_behind_change) return take(std::move(change), moment.now, moment.wall_now, outbox);
-  if (!is_absent) read.add(place);
-  if (is_absent && try_change(change, &kAbsent, moment.now, moment.wall_now, outbox) == Step::kDone) return;
-  latch(std::move(change));
-}
-
-// A key that the job has not read goes on as a single change. The job must not wait for the commit of the
-// changes that the run has staged at once.
-void Replica::read_for_run(RunRead&& gathered, Time deadline, MessageOutbox& outbox) {
-  if (gathered.keys().empty()) return;
-  const auto read = std::make_shared<RunRead>(std::move(gathered));
-  const auto go_on = [this, read](const Status&, Moment moment, MessageOutbox& answers) {
-    for (size_t i = 0; i < read->keys().size(); ++i)
-      run_latch(read->keys()[i], read->record_at(i), moment.now, moment.wall_now, answers);
-  };
-  outbox.send_ahead_of_records(
-      settings_.self, DiskJob{deadline, [read](Engine& engine) { return read->read(engine); }, go_on});
-}
-
-// A run is stamped without a read of other owners. So a copy counts only if such a read would have found
-// nothing here that the stamp has missed.
-Status Replica::check_replaces_all(const Merge& merge, const RecordHead& newest) const {
-  bool is_complete = wholeness_.is_whole(merge.put.place.partition);
-  if (planted(Plant::kRunCountsIncomplete)) is_complete = true;
-  if (!is_complete) return not_whole();
-  const RecordHead& arriving = merge.arriving.head;
-  const auto is_known = [&arriving](const Dot& dot) {
-    return arriving.context.covers(dot) ||
-           std::binary_search(arriving.dots.begin(), arriving.dots.end(), dot);
-  };
-  if (planted(Plant::kRunCountsAnyCopy)) return {};
-  if (std::all_of(newest.dots.begin(), newest.dots.end(), is_known)) return {};
-  return condition_failed(
-      cat("holds a version of key ", display_key(merge.put.key), " that the import has not replaced"), 0);
-}
-
-// The run's records may not be on the disk yet, even those that were here already.
-void Replica::end_in_run(uint64_t ticket, Status status, MessageOutbox& outbox) {
-  std::optional<OpenRun> run = runs_.end_change(ticket, std::move(status));
-  if (!run) return;
-  if (run->kind == OpenRun::Kind::kStamps) return answer_stamps(*std::move(run), outbox);
-  ReplicaPutAck ack{run->request, settings_.self, std::move(run->status), {}};
-  if (run->kind == OpenRun::Kind::kSlice)
-    return answer(run->asker, store_.last_staged(), std::move(ack), outbox);
-  store_.require_sync();
-  outbox.staged();
-  outbox.send(run->asker, std::move(ack));
-}
-
-// As with a single stamp, the other owners write while this disk does.
-void Replica::answer_stamps(OpenRun run, MessageOutbox& outbox) {
-  if (!run.status.ok()) {
-    bool has_stamped = !run.stamped.empty();
-    if (planted(Plant::kRunRefusedAfterStamp)) has_stamped = false;
-    const Status why =
-        has_stamped
-            ? unknown_outcome(cat("only a part of the bulk import was written: ", run.status.message()))
-            : run.status;
-    return outbox.send(settings_.self, StampPutAck{run.request, settings_.self, why});
-  }
-  outbox.send_ahead_of_records(
-      settings_.self, PutStamped{.request = run.request,
-                                 .record = std::make_shared<const std::string>(std::move(run.stamped))});
-  store_.require_sync();
-  outbox.staged();
-  outbox.send(settings_.self, StampPutAck{run.request, settings_.self, {}});
-}
-
-// ---- single changes
 
 void Replica::on(EraseRecord erase, Moment moment, MessageOutbox& outbox) {
   if (erase.request != 0) {
@@ -361,6 +181,12 @@ void Replica::take(Change&& change, Time now, WallMicros wall_now, MessageOutbox
   latch(std::move(change));
 }
 
+void Replica::take_first(Change&& change, Moment moment, MessageOutbox& outbox) {
+  static const std::string kAbsent;
+  if (try_change(change, &kAbsent, moment.now, moment.wall_now, outbox) == Step::kWaits)
+    latch(std::move(change));
+}
+
 void Replica::latch(Change&& change) {
   const KeyIdentity key = place_of_change(change).identity;
   latched_bytes_ += bytes_of(change);
@@ -417,8 +243,7 @@ Result<Replica::Step> Replica::try_to_apply(Merge& merge, const Attempt& attempt
   Result<std::optional<RecordHead>> found = find_head(attempt);
   if (!found.ok() || !found->has_value()) return waits_or_fails(found);
   RecordHead& newest = **found;
-  if (merge.run != 0 && runs_.at(merge.run).kind == OpenRun::Kind::kCopies)
-    runs_.note_failure(merge.run, check_replaces_all(merge, newest));
+  if (merge.run != 0) runs_.before_merge(merge, newest);
   // A merge into an absent key drops the arriving versions that the floor covers.
   const std::vector<Dot>& dots = merge.arriving.head.dots;
   const auto is_covered = [&](const Dot& dot) { return store_.floor_covers(place.partition, dot); };
@@ -617,9 +442,9 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
 
   EncodedRecord encoded = store_.encoded(put.place, put.key, after);
   if (put.run != 0) {
-    append_run_record({put.key, *encoded.bytes}, runs_.at(put.run).stamped);
+    runs_.on_stamped(put, *encoded.bytes);
     store_.stage(put.place, std::move(encoded), newest);
-    return end_in_run(put.run, {}, outbox);
+    return runs_.end_change(put.run, {}, outbox);
   }
   // Before the own record: the others write while this disk does. A counter that the disk then loses dies
   // with its boot.
@@ -742,7 +567,7 @@ void Replica::stage(const Merge& merge, EncodedRecord record, const RecordHead& 
   }
   if (merge.put.sync) store_.require_sync();
   outbox.staged();
-  if (merge.run != 0) return end_in_run(merge.run, {}, outbox);
+  if (merge.run != 0) return runs_.end_change(merge.run, {}, outbox);
   if (merge.put.request != 0) {
     outbox.send(merge.from, ReplicaPutAck{merge.put.request, settings_.self, {}, {}});
   }
@@ -800,7 +625,7 @@ void Replica::erase(const Place& place, const RecordHead& newest, const CausalCo
 // isn't the key's alone.
 void Replica::acknowledge_unchanged(const Merge& merge, MessageOutbox& outbox) {
   const ReplicaPut& put = merge.put;
-  if (merge.run != 0) return end_in_run(merge.run, {}, outbox);
+  if (merge.run != 0) return runs_.end_change(merge.run, {}, outbox);
   if (put.request == 0) return;
   const BatchNumber pending = merge.under_floor ? store_.last_staged() : store_.pending(put.place);
   ReplicaPutAck ack{put.request, settings_.self, {}, {}};
@@ -823,12 +648,12 @@ Status Replica::check_space(const Merge& merge, const RecordHead& newest) const 
 }
 
 void Replica::refuse(const StampPut& put, Status status, MessageOutbox& outbox) {
-  if (put.run != 0) return end_in_run(put.run, named(put.key, std::move(status)), outbox);
+  if (put.run != 0) return runs_.end_change(put.run, named(put.key, std::move(status)), outbox);
   outbox.send(settings_.self, StampPutAck{put.request, settings_.self, named(put.key, std::move(status))});
 }
 
 void Replica::refuse(const Merge& merge, Status status, MessageOutbox& outbox) {
-  if (merge.run != 0) return end_in_run(merge.run, named(merge.put.key, std::move(status)), outbox);
+  if (merge.run != 0) return runs_.end_change(merge.run, named(merge.put.key, std::move(status)), outbox);
   if (merge.put.request == 0) return;
   outbox.send(merge.from,
               ReplicaPutAck{merge.put.request, settings_.self, named(merge.put.key, std::move(status)), {}});

@@ -6,8 +6,7 @@
 // before it is synced), once. What may have to wait for the disk goes out as ReadRecord or ReadSlice and
 // comes back.
 //
-// The changes of a run share one read and one answer, and are otherwise like single ones
-// (docs/internals/runs.md).
+// ReplicaRuns splits each run into such changes.
 //
 // A version that the floor covers and the store doesn't hold counts as deleted. Before the replica lets that
 // overrule another owner's version, it checks the key's Merkle leaf against the records on disk. A mismatch
@@ -32,8 +31,8 @@
 #include "replication/replica/arrival_decision.h"
 #include "replication/replica/bucket_limits.h"
 #include "replication/replica/key_step.h"
-#include "replication/replica/open_runs.h"
-#include "replication/replica/run_read.h"
+#include "replication/replica/replica_change.h"
+#include "replication/replica/replica_runs.h"
 #include "replication/replica/stamp_rules.h"
 #include "replication/replica/wholeness.h"
 #include "replication/ring/ring.h"
@@ -42,7 +41,7 @@
 
 namespace ringkv {
 
-class Replica final : public OwnReplica {
+class Replica final : public OwnReplica, private KeyChanges {
  public:
   struct Settings {
     NodeId self;
@@ -58,7 +57,15 @@ class Replica final : public OwnReplica {
   // All are borrowed and outlive the replica; the ring until the next set_ring.
   Replica(const Settings& settings, const Ring& ring, RecordStore& store, const HintStore& hints,
           const Wholeness& wholeness)
-      : settings_(settings), ring_(&ring), store_(store), hints_(hints), wholeness_(wholeness) {}
+      : settings_(settings),
+        ring_(&ring),
+        store_(store),
+        hints_(hints),
+        wholeness_(wholeness),
+        runs_({settings.self, settings.placement, settings.keys_before_run_max, store, wholeness, *this,
+               statistics_.runs}) {}
+  Replica(const Replica&) = delete;
+  Replica& operator=(const Replica&) = delete;
 
   // What has come by the ring before, and isn't staged yet, is refused with STALE_EPOCH: rounds that begin
   // now don't see it, and no coordinator may count on it by the lists of that ring.
@@ -74,12 +81,18 @@ class Replica final : public OwnReplica {
   const BucketSizes& bucket_sizes() const { return bucket_sizes_; }
 
   void on(StampPut&& put, Moment moment, MessageOutbox& outbox) override;
-  void on(StampRun&& run, Moment moment, MessageOutbox& outbox) override;
+  void on(StampRun&& run, Moment moment, MessageOutbox& outbox) override {
+    runs_.on(std::move(run), moment, outbox);
+  }
   bool is_complete(Partition partition) const override { return wholeness_.is_whole(partition); }
-  Status check_stamps_runs(Partition partition) const override;
+  Status check_stamps_runs(Partition partition) const override { return runs_.check_stamps(partition); }
   void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
-  void on(NodeId from, RunPut put, Moment moment, MessageOutbox& outbox);
-  void on(TransferPut slice, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, const RunPut& put, Moment moment, MessageOutbox& outbox) {
+    runs_.on(from, put, moment, outbox);
+  }
+  void on(TransferPut slice, Moment moment, MessageOutbox& outbox) {
+    runs_.on(std::move(slice), moment, outbox);
+  }
   void on(NodeId from, ReplicaGet&& get, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox);
   void on(EraseRecord erase, Moment moment, MessageOutbox& outbox);
@@ -94,35 +107,18 @@ class Replica final : public OwnReplica {
     return latches_.size() + reads_.size() + gets_waiting_.size() + scans_waiting_.size() +
            answers_waiting_.size();
   }
-  // How the present records were found for the keys of StampRuns and RunPuts.
-  struct RunKeys {
-    uint64_t behind_change = 0;  // The key was latched or pending.
-    uint64_t in_empty_leaf = 0;
-    uint64_t for_job = 0;
-  };
   struct Statistics {
     uint64_t arrivals_under_floor = 0;  // records with a version that isn't held, since the floor covers it
     uint64_t refused_by_ring = 0;       // changes that waited for their key when another ring came
     uint64_t leaf_reads = 0;            // leaves read from disk to check a get, a stamp or a merge
-    uint64_t keys_of_runs = 0;          // that came in a StampRun or a RunPut
-    RunKeys run_keys = {};
+    RunStatistics runs = {};
   };
   const Statistics& statistics() const { return statistics_; }
   size_t latched_bytes() const { return latched_bytes_; }  // of changes that wait, expired ones too
 
  private:
-  struct Merge {
-    Merge(NodeId sender, ReplicaPut&& copy) : from(sender), put(std::move(copy)) {}
-
-    NodeId from;
-    ReplicaPut put;
-    RecordOutline arriving;
-    bool as_it_came = true;    // its context is the one in its bytes
-    bool onto_bare = false;    // of the key nothing is held here but a context
-    bool under_floor = false;  // some of it is known here by the floor alone
-    uint64_t run = 0;          // the ticket of its run, if it is part of one
-  };
-  using Change = std::variant<StampPut, Merge, EraseRecord, KeyStep>;
+  using Merge = ReplicaMerge;
+  using Change = ReplicaChange;
   // Changes that wait for the first of them, which waits for the disk or for a commit.
   struct Latch {
     std::deque<Change> changes;
@@ -183,24 +179,27 @@ class Replica final : public OwnReplica {
     size_t bytes = 0;  // of its records
   };
 
-  static const Place& place_of_change(const Change& change);
   static Time deadline_of(const Change& change);
   static size_t bytes_of(const Change& change);
   static bool needs_values(const StampPut& put, const RecordHead& newest);
   static bool needs_values(const Merge& merge, const RecordHead& newest);
 
-  // Reads the outline of the arriving record. If it returns an error, the merge must be refused with that.
-  Status check_arriving(Merge& merge) const;
-  void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox);
-  void latch(Change&& change);
-
-  Status check_takes_run() const;
-  void merge_in_run(uint64_t ticket, RunRead& read, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
-  void take_in_run(uint64_t ticket, RunRead& read, Change&& change, Moment moment, MessageOutbox& outbox);
-  void read_for_run(RunRead&& read, Time deadline, MessageOutbox& outbox);
-  Status check_replaces_all(const Merge& merge, const RecordHead& newest) const;
-  void end_in_run(uint64_t ticket, Status status, MessageOutbox& outbox);
-  void answer_stamps(OpenRun run, MessageOutbox& outbox);
+  // These are as in KeyChanges.
+  Status check_owned(const Place& place, std::string_view key) const override;
+  Status check_room_for(size_t record_bytes) const override;
+  Status check_arriving(Merge& merge) const override;
+  Status not_whole() const override;
+  size_t latched_keys() const override { return latches_.size(); }
+  bool is_latched(const KeyIdentity& key) const override { return latches_.contains(key); }
+  void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox) override;
+  void take_first(Change&& change, Moment moment, MessageOutbox& outbox) override;
+  void latch(Change&& change) override;
+  void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
+                 MessageOutbox& outbox) override;
+  void refuse_change(const Change& change, const Status& status, MessageOutbox& outbox) override;
+  void answer_after_staged(NodeId to, Message message, MessageOutbox& outbox) override {
+    answer(to, store_.last_staged(), std::move(message), outbox);
+  }
 
   enum class Step : uint8_t { kDone, kWaits };
   // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
@@ -234,8 +233,6 @@ class Replica final : public OwnReplica {
   Step wait_for_leaf_check(const Attempt& attempt);
   void on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment, MessageOutbox& outbox);
   void read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox);
-  void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
-                 MessageOutbox& outbox);
 
   // `held` is given where needs_values() said so.
   void apply(StampPut& put, const RecordHead& newest, const Record* held, WallMicros wall_now,
@@ -257,7 +254,6 @@ class Replica final : public OwnReplica {
   void refuse(const Merge& merge, Status status, MessageOutbox& outbox);
   void refuse(const EraseRecord& erase, Status status, MessageOutbox& outbox);
   static void refuse(const KeyStep& step, Status status, MessageOutbox& outbox);
-  void refuse_change(const Change& change, const Status& status, MessageOutbox& outbox);
   Status check_space(const Merge& merge, const RecordHead& newest) const;
 
   void find_hints(Get& waiting) const;
@@ -272,15 +268,12 @@ class Replica final : public OwnReplica {
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
-  Status not_whole() const;
   void answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox);
   void answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox, size_t bytes = 0);
   bool may_wait(size_t bytes) const;
   static Status too_much_waits();
   void let_readers_go(BatchNumber batch, MessageOutbox& outbox);
 
-  Status check_owned(const Place& place, std::string_view key) const;
-  Status check_room_for(size_t record_bytes) const;
   Status check_still_routed(const Change& change) const;
   void inspect(const Get& get, ReplicaGetReply& reply) const;
   void note_floors(Scan& scan) const;
@@ -298,8 +291,8 @@ class Replica final : public OwnReplica {
 
   std::unordered_map<KeyIdentity, Latch> latches_;
   size_t latched_bytes_ = 0;
-  OpenRuns runs_;
   Statistics statistics_;
+  ReplicaRuns runs_;
   std::unordered_map<uint64_t, Read> reads_;  // by ticket
   std::unordered_map<uint64_t, Scan> scans_;  // by ticket
   std::unordered_map<KeyIdentity, NotedGets> noted_;

@@ -104,6 +104,4 @@ Status check_same_site_and_host(const Member& member, const std::string& site, c
       "node, choose another name with --name"));
 }
 
-bool is_labelled(const Member& member) { return member.site != kFirstSiteName || !member.host.empty(); }
-
 }  // namespace ringkv

@@ -36,7 +36,4 @@ void set_site_and_host(Member& member, const std::string& site, const std::strin
 // INVALID_ARGUMENT if an empty directory with these labels can't take the member's place.
 Status check_same_site_and_host(const Member& member, const std::string& site, const std::string& host);
 
-// True if a ring needs kSitesFeature to list this member.
-bool is_labelled(const Member& member);
-
 }  // namespace ringkv

@@ -51,9 +51,8 @@ Status check_tls_is_on(const RingDescription& ring) {
       "this cluster's TLS mode is off: restart each node with --tls, then run `kvctl tls enable`");
 }
 
-RingEdit enabled_tls(RingSecurity security, FeaturesOf features_of) {
-  return [security = std::move(security),
-          features_of = std::move(features_of)](const RingDescription& ring) -> Result<RingDescription> {
+RingEdit enabled_tls(RingSecurity security) {
+  return [security = std::move(security)](const RingDescription& ring) -> Result<RingDescription> {
     if (ring.security.is_on()) return ring;
     for (const Member& member : ring.members) {
       if (!member.lost && security.find_key(member.disk) == nullptr)
@@ -63,12 +62,11 @@ RingEdit enabled_tls(RingSecurity security, FeaturesOf features_of) {
       return forbidden(
           "TLS was not enabled, because a plan is drafted while nodes wait to join: commit or cancel it "
           "first");
-    Result<RingDescription> next = with_feature(kTlsFeature, features_of)(ring);
-    if (!next.ok()) return next;
-    next->security = security;
+    RingDescription next = ring;
+    next.security = security;
     // These have shown no key, so a plan must not make them members. Each has to ask again, with a join
     // token.
-    next->waiting.clear();
+    next.waiting.clear();
     return next;
   };
 }

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "replication/topology/ring_edits.h"
-#include "replication/topology/ring_features.h"
 
 namespace ringkv {
 
@@ -16,7 +15,7 @@ Status check_tls_is_on(const RingDescription& ring);
 
 // Records the feature, the mode `optional` and the keys in one epoch. `security` must have a key for every
 // member that is not lost.
-RingEdit enabled_tls(RingSecurity security, FeaturesOf features_of);
+RingEdit enabled_tls(RingSecurity security);
 RingEdit required_tls();
 
 // Replaces the second CA if there is one.

@@ -42,8 +42,7 @@ RingEdit removed_unheard(std::string_view name);
 // A member without a vote gets one: a joiner, or an empty directory that took a member's place, once it has
 // its copies.
 RingEdit voting(std::string_view name);
-// The same for several members, of the ring of `epoch` only. Each of them must have that ring on disk and
-// list kVoteBatchesFeature.
+// The same for several members, of the ring of `epoch` only. Each of them must have that ring on disk.
 RingEdit all_voting(uint64_t epoch, std::vector<std::string> names);
 
 // ---- For edits

@@ -236,25 +236,17 @@ std::optional<RingDriver::Step> RingDriver::next(const RingView& view, const Sta
   return own_turn ? std::move(step) : std::nullopt;
 }
 
-bool RingDriver::gives_votes_together(const RingView& view) const {
-  const std::vector<Member>& members = view.ring().description().members;
-  if (!batches_votes_ || members.size() <= kSmallClusterMembers) return false;
-  return std::all_of(members.begin(), members.end(), [&](const Member& member) {
-    return !member.voter || !view.is_reachable(member.node) || batches_votes_(member);
-  });
-}
-
 std::optional<RingDriver::Step> RingDriver::next_vote(const RingView& view, const StateOf& state_of,
                                                       Time now) const {
   const Member* first = nullptr;
   std::vector<std::string> together;
   bool awaits_gossip = false;
-  const bool may_batch = gives_votes_together(view);
+  const bool may_batch = view.ring().description().members.size() > kSmallClusterMembers;
   for (const Member& member : view.ring().description().members) {
     const PeerState* state = state_of(member.node);
     if (may_vote(view, member, state)) {
       if (first == nullptr) first = &member;
-      if (may_batch && batches_votes_(member)) together.push_back(member.name);
+      if (may_batch) together.push_back(member.name);
     } else if (!member.voter && !member.lost && member.status == MemberStatus::kNormal) {
       awaits_gossip = awaits_gossip || !is_of_now(view, member, state);
     }

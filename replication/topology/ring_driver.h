@@ -47,12 +47,6 @@ class RingDriver {
   // What it says of itself; nullptr: nothing has come yet.
   using StateOf = std::function<const PeerState*(NodeId)>;
 
-  // Whether the member has listed kVoteBatchesFeature.
-  using BatchesVotes = std::function<bool(const Member&)>;
-
-  RingDriver() = default;
-  explicit RingDriver(BatchesVotes batches_votes) : batches_votes_(std::move(batches_votes)) {}
-
   void set_ring(const RingView& view, Time now);
 
   struct Step {
@@ -75,7 +69,6 @@ class RingDriver {
   std::optional<NodeId> given_up(const RingView& view, Time now);
   std::optional<Step> next_of_members(const RingView& view, const StateOf& state_of, Time now);
   std::optional<Step> next_vote(const RingView& view, const StateOf& state_of, Time now) const;
-  bool gives_votes_together(const RingView& view) const;
   std::optional<Step> next_of_absent(const RingView& view, const StateOf& state_of);
   static std::vector<NodeId> given_up_by(const RingView& view, const Member& member, const StateOf& state_of);
   bool has_untaken(const RingView& view, const StateOf& state_of) const;
@@ -85,7 +78,6 @@ class RingDriver {
   bool has_left(const RingView& view, const Member& member, const PeerState* state) const;
   bool may_vote(const RingView& view, const Member& member, const PeerState* state) const;
 
-  BatchesVotes batches_votes_;
   std::optional<RingDescription> ring_;
   // All rings from this one on have moved nothing, so what a member has reported by any of them holds.
   uint64_t first_epoch_ = 0;

@@ -14,13 +14,9 @@ namespace ringkv {
 
 using RingEdit = std::function<Result<RingDescription>(const RingDescription&)>;
 
-// INVALID_ARGUMENT says what is wrong with the bucket. If it has a separator, the ring must use
-// kOrderedBucketsFeature before the result is proposed. If it is consistent, the ring must use
-// kConsistentBucketsFeature. If it is local, or is made local, the ring must use kSitesFeature.
-// A size limit needs kBucketLimitsFeature, and an index needs kIndexesFeature.
+// INVALID_ARGUMENT says what is wrong with the bucket.
 RingEdit new_bucket(const BucketInfo& bucket);
 RingEdit changed_bucket(std::string_view name, const BucketChange& change);
-// The ring must use kBucketDropFeature before the result is proposed.
 RingEdit dropped_bucket(std::string_view name);
 
 // Changes nothing but the epoch, and names the boot that needs this. A ring without a consistent bucket stays

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "base/plants.h"
-#include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
 
@@ -46,25 +45,8 @@ RingEdit with_feature(std::string feature, FeaturesOf features_of) {
     }
     RingDescription next = ring;
     next.features.insert(feature);
-    if (feature == kSitesFeature) add_sites_feature(next.features);
     next.waiting.clear();
     return next;
-  };
-}
-
-Status check_unasked_feature(const RingDescription& ring, const std::string& feature,
-                             const FeaturesOf& features_of) {
-  if (ring.features.contains(feature)) return {};
-  if (ring.plan || ring.change)
-    return unavailable(cat("the feature ", feature, " waits for the end of a plan"));
-  return check_all_have(ring, feature, features_of);
-}
-
-RingEdit with_unasked_feature(std::string feature, FeaturesOf features_of) {
-  return [feature = std::move(feature),
-          features_of = std::move(features_of)](const RingDescription& ring) -> Result<RingDescription> {
-    if (Status status = check_unasked_feature(ring, feature, features_of); !status.ok()) return status;
-    return with_feature(feature, features_of)(ring);
   };
 }
 

@@ -1,4 +1,4 @@
-// Records in the ring that a feature is in use (base/ring/features.h). These functions are pure.
+// Records in the ring a feature that the previous release lacks (base/ring/features.h). The edit is pure.
 #pragma once
 
 #include <functional>
@@ -16,11 +16,5 @@ using FeaturesOf = std::function<const Features*(const Member&)>;
 // reported its features, or if a drafted plan would add one. Nodes that wait to join are dropped from the
 // ring, so that they are checked when they ask again.
 RingEdit with_feature(std::string feature, FeaturesOf features_of);
-
-// The next two functions are for a feature that the cluster begins to use by itself. The new epoch would make
-// the commit of a drafted plan fail, so they also refuse while the ring has a plan or is changing.
-Status check_unasked_feature(const RingDescription& ring, const std::string& feature,
-                             const FeaturesOf& features_of);
-RingEdit with_unasked_feature(std::string feature, FeaturesOf features_of);
 
 }  // namespace ringkv

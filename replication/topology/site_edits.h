@@ -9,7 +9,6 @@
 
 namespace ringkv {
 
-// The ring must use kSitesFeature before the result is proposed.
 RingEdit renamed_site(std::string_view name, std::string_view new_name);
 
 // Returns an INVALID_ARGUMENT that lists the sites.

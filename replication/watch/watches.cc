@@ -5,7 +5,6 @@
 
 #include "base/plants.h"
 #include "base/requests/wait_rules.h"
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "replication/watch/group/group_views.h"
 
@@ -179,16 +178,6 @@ void Watches::end_named(const WaitName& first, const WaitName& last, const Statu
   end(waits, why, now, outbox);
 }
 
-void Watches::end_polling(const Status& why, Time now, MessageOutbox& outbox) {
-  Numbers waits;
-  for (const auto& [number, wait] : waits_) {
-    if (wait.query == 0) continue;
-    const Query& query = queries_.at(wait.query);
-    if (query.is_polling() && !query.overdue.contains(number)) waits.push_back(number);
-  }
-  end(waits, why, now, outbox);
-}
-
 void Watches::end_all(const Status& why, Time now, MessageOutbox& outbox) {
   Numbers waits;
   for (const auto& [number, wait] : waits_) waits.push_back(number);
@@ -213,15 +202,14 @@ void Watches::advance(Number number, Time now, MessageOutbox& outbox) {
   queued_.push_back(number);
 }
 
-// Without the bucket or the feature, the query reads first. That read fetches a newer ring or finds the
-// client's mistake, so a mistake never records the feature.
+// Without the bucket, the query reads first. That read fetches a newer ring or finds the client's mistake.
 Status Watches::subscribe(Number number, Query& query, Time now, MessageOutbox& outbox) {
   if (query.topic || query.group_view != 0) return {};
   std::optional<std::string> stored = query.asked.stored_bucket_in(view_);
   if (!stored) return {};
   const Result<WatchTopic> topic = query.asked.topic(*stored, view_);
   if (!topic.ok()) return topic.status();
-  if (!has_feature() || query.size == query.overdue.size()) return {};
+  if (query.size == query.overdue.size()) return {};
   if (planted(Plant::kReadBeforeSubscribe) && !query.has_read) return {};
   query.topic = *topic;
   query.stored_bucket = *std::move(stored);
@@ -251,8 +239,6 @@ void Watches::set_alarm(Number number, Query& query, Time at) {
   query_alarms_.erase({std::exchange(query.alarm, at), number});
   if (at != Time::max()) query_alarms_.emplace(at, number);
 }
-
-bool Watches::has_feature() const { return view_.ring().description().features.contains(kWatchFeature); }
 
 // ---- reads
 
@@ -314,19 +300,9 @@ void Watches::read_view(Number number, Query& query, Time now, MessageOutbox& ou
   if (query.size == 0) forget(number, now, outbox);
 }
 
-bool Watches::on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox) {
-  if (GroupViews::owns(number)) {
-    const Numbers readers = groups_->on_read(number, std::move(reply), moment, outbox);
-    const auto has_polling_reader = [&] {
-      return !has_feature() && std::any_of(readers.begin(), readers.end(), [this](Number reader) {
-        const auto left = queries_.find(reader);
-        return left != queries_.end() && left->second.is_polling();
-      });
-    };
-    const bool had_one = has_polling_reader();  // Under steady writes, every round answers all waits.
-    read_again(readers, moment.now, outbox);
-    return had_one || has_polling_reader();
-  }
+void Watches::on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox) {
+  if (GroupViews::owns(number))
+    return read_again(groups_->on_read(number, std::move(reply), moment, outbox), moment.now, outbox);
   --reads_;
   if (const auto found = queries_.find(number); found != queries_.end()) {
     Query& query = found->second;
@@ -341,17 +317,15 @@ bool Watches::on_read(uint64_t number, ClientReply reply, Moment moment, Message
     advance(number, moment.now, outbox);
   }
   start_reads(moment.now, outbox);
-  const auto left = queries_.find(number);
-  return left != queries_.end() && left->second.is_polling() && !has_feature();
 }
 
 void Watches::take_result(Number number, Query& query, ClientReply& reply, Moment moment,
                           MessageOutbox& outbox) {
   query.has_read = true;
   query.failure = {};
-  Time again_at = query.topic || has_feature() ? Time::max() : moment.now + kPollEvery;
+  Time again_at = Time::max();
   if (auto* result = std::get_if<WatchResult>(&reply.body)) {
-    again_at = std::min(again_at, time_of_expiry(result->state.expires_at_ms, moment));
+    again_at = time_of_expiry(result->state.expires_at_ms, moment);
     result->changed = true;
     queue_reply(waits_up_to(query, query.last_covered, &result->after), reply, /*has_news=*/true);
     result->changed = false;

@@ -45,24 +45,20 @@ class Watches final : public ProtocolCore {
   // A failed read is repeated after the pause. The waits get the error if reads keep failing for longer.
   static constexpr Duration kFailurePause = std::chrono::milliseconds(250);
   static constexpr Duration kFailurePatience = std::chrono::seconds(1);
-  // A query reads this often as long as the ring lacks the feature `watch`.
-  static constexpr Duration kPollEvery = std::chrono::seconds(1);
 
   explicit Watches(const RingView& view, Boot boot = {});
   ~Watches() override;
 
   // The request must be a watch or a waiting scan. It is answered exactly once, by a WatchAnswer.
   void add(const Requester& requester, const ClientRequest& request, Time now, MessageOutbox& outbox);
-  // Takes the reply to a WatchRead. Returns true if waits remain that need the feature to subscribe.
-  bool on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox);
+  // Takes the reply to a WatchRead.
+  void on_read(uint64_t number, ClientReply reply, Moment moment, MessageOutbox& outbox);
   void on(NodeId from, const SubscribeAck& ack, Moment moment, MessageOutbox& outbox);
   void on(const Changed& changed, Moment moment, MessageOutbox& outbox);
 
-  // The next three functions answer waits with `why`. end_named() ends those whose names lie in [first,
-  // last]. end_polling() ends those that need the feature `watch`.
+  // These two functions answer waits with `why`. end_named() ends those whose names lie in [first, last].
   void end_named(const WaitName& first, const WaitName& last, const Status& why, Time now,
                  MessageOutbox& outbox);
-  void end_polling(const Status& why, Time now, MessageOutbox& outbox);
   void end_all(const Status& why, Time now, MessageOutbox& outbox);
 
   // Call these after the coordinator's view has changed. The next ticks subscribe and read again.
@@ -121,8 +117,6 @@ class Watches final : public ProtocolCore {
     Time failing_since = {};    // valid while `failure` is set
     Status failure = {};
     Number group_view = 0;  // only for a group watch
-
-    bool is_polling() const { return has_read && !topic && size > overdue.size(); }
   };
 
   struct QueuedReply {
@@ -161,7 +155,6 @@ class Watches final : public ProtocolCore {
   void end(const Numbers& waits, const Status& why, Time now, MessageOutbox& outbox);
   Requester remove(Number number);
   void leave_query(Number number, Wait& wait);
-  bool has_feature() const;
 
   const RingView& view_;
   Subscriptions subscriptions_;

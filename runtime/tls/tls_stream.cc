@@ -188,8 +188,7 @@ class TlsStream final : public Stream {
     if (first_bytes_.starts_with("HTTP"))
       return forbidden(cat(settings_.dialed, " speaks no TLS: it is a plain HTTP port"));
     if (!first_bytes_.empty() && first_bytes_[0] != SSL3_RT_HANDSHAKE && first_bytes_[0] != SSL3_RT_ALERT) {
-      return forbidden(cat("the node at ", settings_.dialed,
-                           " speaks no TLS: it was started without --tls, or it runs an older release"));
+      return forbidden(cat("the node at ", settings_.dialed, " speaks no TLS: it was started without --tls"));
     }
     if (!socket_failure_.ok())
       return unavailable(cat("the TLS handshake was cut off: ", socket_failure_.message()));

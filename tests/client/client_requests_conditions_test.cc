@@ -62,28 +62,5 @@ TEST_F(ClientTranscript, AFalseConditionDoesNotSettleAnOperationThatTheCallerRep
   EXPECT_EQ(code(put), StatusCode::kUnknownOutcome);
 }
 
-TEST_F(ClientTranscript, ANodeOfAnOlderReleaseIsSentNoConditionalWrite) {
-  pool->connect([](const Status&) {});
-  pool->on_connected(connection(), {});
-  transport.output(connection()).clear();
-  std::string bytes;
-  codec.encode(
-      Welcome{.cluster = kCluster, .node = {1}, .name = "n", .boot = kBoot, .takes_conditions = false}, 1,
-      bytes);
-  receive(bytes);
-  ClientPut repeated = put_if_absent();
-  repeated.operation = {5, 6};
-  repeated.first_tried = kOtherBoot;
-
-  const size_t first_try = submit(put_if_absent());
-  const size_t repetition = submit(repeated);
-  submit_put();
-
-  EXPECT_EQ(code(first_try), StatusCode::kInvalidArgument);
-  EXPECT_NE(message(first_try).find("n1:1 runs a release before 0.3.0"), std::string::npos);
-  EXPECT_EQ(code(repetition), StatusCode::kUnknownOutcome);
-  EXPECT_FALSE(sent_one().put().if_revision.has_value());
-}
-
 }  // namespace
 }  // namespace ringkv

@@ -163,16 +163,6 @@ TEST_F(ClientSites, AnUnknownNameFailsTheConnection) {
   EXPECT_EQ(connected, invalid_argument("no such site"));
 }
 
-TEST_F(ClientSites, AnOlderReleaseHasOnlyTheFirstSite) {
-  for (const std::string name : {"default", "us"}) {
-    connect({.nodes = {"n1:1"}, .site = name});
-    serve(1);
-    tell_ring(1);
-    EXPECT_EQ(connected.value_or(unavailable("")).code(),
-              name == "us" ? StatusCode::kInvalidArgument : StatusCode::kOk);
-  }
-}
-
 TEST_F(ClientSites, HostsSeparateTheOwnersAndAnUnchangedRingIsKept) {
   addresses[0].host = addresses[1].host = "big";
   const auto routes = *ClientRoutes::from(table(), nullptr);

@@ -54,7 +54,19 @@ class Upgrade(unittest.TestCase):
                     check_failures(self.loads, stops)
             check_failures(self.loads, stops)
             self.check_nothing_is_lost(cluster)
-            self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch)
+            self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch + 1)  # It has the standard features.
+
+    def test_the_first_update_works_at_both_releases_while_a_member_is_down(self):
+        with VersionedCluster([self.old] * 3) as cluster:
+            load(cluster["n1"], [("k", "v")])
+            cluster["n3"].end()
+            cluster.restart(cluster["n2"], self.old)
+            cluster.restart(cluster["n1"], NEW)
+            wait_until(lambda: "typed-values" in cluster["n2"].json("ring").get("features", []), "the features")
+
+            sums = [cluster[name].kvctl("incr", "visits").stdout for name in ("n2", "n1")]
+
+            self.assertEqual(sums, [b"1\n", b"2\n"])
 
     def test_the_ring_changes_while_the_versions_are_mixed(self):
         # Each version is once the founder and the majority.

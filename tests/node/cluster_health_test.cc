@@ -168,13 +168,6 @@ TEST_F(JudgeHealth, OnlyPartitionsThatTooManyOwnersLackAreUnreadable) {
   EXPECT_TRUE(health().reasons.at(0).starts_with("n2 and n3 are still catching up"));
 }
 
-TEST_F(JudgeHealth, AMemberThatOnlyCountsItsIncompletePartitionsMayLackAny) {
-  make_members(3);
-  stop(2);
-  report_of(3).to_refill = 1;
-  EXPECT_EQ(health().unreadable_partitions, 16U);
-}
-
 TEST_F(JudgeHealth, FullDisksStopWritesButNotReads) {
   make_members(3);
   fill_disk(2);

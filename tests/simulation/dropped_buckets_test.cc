@@ -203,20 +203,11 @@ TEST_F(DroppedBuckets, CanBeMadeAgainManyTimesWithTheLongestName) {
   expect_everywhere({});
 }
 
-TEST_F(DroppedBuckets, NeedTheFeatureOnEveryMember) {
-  ring_.node(3).kill();
-  ring_.node(3).install({kRunsFeature});
-  start(3);
-  ring_.pass(std::chrono::seconds(3));
-
-  EXPECT_EQ(drop("b"), forbidden("the feature bucket-drop needs a newer release on n3"));
-  EXPECT_EQ(put(3, "b", "key", 3), Status());
-}
-
-TEST_F(DroppedBuckets, AWrongNameLeavesTheRingReadableForOlderReleases) {
+TEST_F(DroppedBuckets, AWrongNameLeavesTheRingAsItIs) {
+  const std::string before = life(1).ring().encoded();
   EXPECT_EQ(drop("typo").code(), StatusCode::kInvalidArgument);
   EXPECT_EQ(drop("").code(), StatusCode::kInvalidArgument);
-  EXPECT_EQ(life(1).ring().encoded()[0], 1);
+  EXPECT_EQ(life(1).ring().encoded(), before);
 }
 
 TEST_F(DroppedBuckets, AreHiddenFromTheRingThatClientsGet) {

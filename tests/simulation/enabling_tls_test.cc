@@ -34,7 +34,8 @@ class EnablingTls : public testing::Test, protected SecureRing {
 };
 
 TEST_F(EnablingTls, AndRequiringItFailNoRequest) {
-  ASSERT_LT(node(1).life()->ring().encoded()[0], 4) << "keys alone change no format";
+  ASSERT_FALSE(node(1).life()->ring().description().features.contains(kTlsFeature))
+      << "keys alone record nothing";
   enable_under_load();
   for (const uint32_t number : {1, 2, 3}) EXPECT_TRUE(has_ca_keys(number));
 
@@ -61,23 +62,6 @@ TEST_F(EnablingTls, IsRefusedWhileAMemberHasNoKey) {
   node(3).set_tls(false);
   bring_back_n3();
   expect_refusal("n3 has no key");
-}
-
-TEST_F(EnablingTls, IsRefusedWhileAMemberRunsAnOlderReleaseAndFailsNoRequest) {
-  node(3).kill();
-  node(3).set_tls(false);
-  node(3).install({kBucketDropFeature, kRunsFeature});
-  bring_back_n3();
-  SteadyLoad plain(*this, nullptr);
-  expect_refusal("n3: it runs a release without TLS");
-  EXPECT_EQ(plain.finish(), "");
-}
-
-TEST_F(EnablingTls, KeepsAnOlderReleaseOutAfterwards) {
-  ASSERT_EQ(act(1, SecurityAction::kEnableTls), Status());
-  node(3).kill();
-  node(3).install({kBucketDropFeature, kRunsFeature});
-  EXPECT_PRED2(mentions, start(3).message(), "(tls): upgrade it");
 }
 
 TEST_F(EnablingTls, LeavesNoNodeWaitingForAPlanWithoutAKeyInTheRing) {

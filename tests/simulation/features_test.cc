@@ -26,9 +26,9 @@ class MixedReleases : public testing::Test {
     ring_.pass(std::chrono::seconds(3));
     return serve;
   }
-  // The node also gets the feature that every peer must have.
+  // The node also gets the features that every peer has.
   void restart_with(uint32_t number, Features features) {
-    features.insert(kRunsFeature);
+    features.merge(standard_features());
     if (ring_.node(number).running()) ring_.node(number).kill();
     ring_.node(number).install(features);
     ring_.node(number).start();
@@ -67,7 +67,7 @@ TEST_F(MixedReleases, AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded) {
   EXPECT_EQ(use_at(1), Status());
 
   for (const uint32_t number : {1, 2, 3})
-    EXPECT_EQ(ring_at(number).description().features, Features{"counters"});
+    EXPECT_TRUE(ring_at(number).description().features.contains("counters"));
 }
 
 TEST_F(MixedReleases, AFeatureThatWasNeverUsedAllowsADowngrade) {
@@ -109,7 +109,7 @@ TEST_F(MixedReleases, AFeatureInUseKeepsOutAMemberThatWasDowngradedWhileItWasAwa
 
   restart_with(3, {"counters"});
   ASSERT_TRUE(all_serve());
-  EXPECT_EQ(ring_at(3).description().features, Features{"counters"});
+  EXPECT_TRUE(ring_at(3).description().features.contains("counters"));
 }
 
 TEST_F(MixedReleases, AFeatureInUseKeepsAnOlderReleaseFromJoining) {
@@ -168,7 +168,7 @@ TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
   EXPECT_EQ(old.greet(ring_.node(1), hello, false), Status());
 }
 
-TEST_F(MixedReleases, ClientsGetARingThatTheFirstReleaseCanRead) {
+TEST_F(MixedReleases, ClientsGetTheRingWithoutItsFeatures) {
   upgrade_all();
   ASSERT_EQ(use_at(1), Status());
   ASSERT_EQ(ring_at(1).encoded()[0], 4);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "client/api/calls/reply_result.h"
 #include "tests/simulation/backups/moment_ring.h"
 #include "tests/simulation/indexes/indexed_ring.h"
 #include "tests/simulation/support/http_caller.h"
@@ -73,7 +74,7 @@ TEST_F(MappedStores, ReadOnlyAPagesWorthOfPositions) {
 }
 
 TEST_F(MappedStores, ExportASmallBucketFromAPin) {
-  const CutReport cut = *backup::cut_report_from(ask_at('1', ClientCut()));
+  const CutReport cut = *result_from<CutReport>(ask_at('1', ClientCut()));
   SimulatedBackup copy(cut, {.bucket = "rows"});
 
   EXPECT_LE(records_read_by([&] { EXPECT_EQ(copy_rest(*this, '1', copy), Status()); }), kOfOneWalk);
@@ -82,7 +83,7 @@ TEST_F(MappedStores, ExportASmallBucketFromAPin) {
 }
 
 TEST_F(MappedStores, ShowAPinTheKeysThatWereErasedSince) {
-  const CutReport cut = *backup::cut_report_from(ask_at('1', ClientCut()));
+  const CutReport cut = *result_from<CutReport>(ask_at('1', ClientCut()));
   EXPECT_EQ(ask_at('1', ClientDropBucket{"rows"}).status, Status());
   await("the erasure", [this] { return figure("bucket_drop.erased") == kSmall; });
 

@@ -64,41 +64,6 @@ TEST(Simulation, RangesAndWatchesKeepTheirPromisesWithoutFaults) {
     EXPECT_GT(result.sightings.find(met)->second, 0U) << met;
 }
 
-// The first consistent bucket needs a greeting from every member. Nodes that restart never get one from a
-// member that is gone, so the clients would never begin.
-TEST(Simulation, TakesNoMemberForGoodBeforeTheConsistentBucketExists) {
-  size_t gone_members = 0;
-  for (uint64_t seed = 1; seed <= 4; ++seed) {
-    SimulationSettings settings{.seed = seed, .consistent = true};
-    settings.faults.gone = std::chrono::milliseconds(1);
-    SimulatedRing ring(settings);
-    ring.found();
-
-    ring.nemesis().strike_members();
-    ring.pass(std::chrono::milliseconds(5));
-    for (const auto& node : ring.nodes()) {
-      if (node->running()) node->kill();
-    }
-    ring.pass(seconds(40));
-
-    EXPECT_TRUE(ring.workload().ready()) << "seed " << seed;
-    gone_members += ring.gone().size();
-  }
-  EXPECT_GT(gone_members, 0U);
-}
-
-TEST(Simulation, ChoosesNoCoreBeforeTheConsistentBucketExists) {
-  const SimulationSettings settings{.seed = 1, .nodes = 5, .consistent = true};
-  SimulatedRing ring(settings);
-  ring.found();
-  ASSERT_FALSE(ring.workload().ready());
-  EXPECT_TRUE(ring.nemesis().chosen_core().empty());
-
-  ring.pass(seconds(10));
-
-  EXPECT_FALSE(ring.nemesis().chosen_core().empty());
-}
-
 bool loses_majority(const SiteLayout& layout) {
   uint32_t fated = 0;
   for (uint32_t i = 0; i < layout.first_members; ++i)

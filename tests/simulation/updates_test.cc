@@ -386,23 +386,5 @@ TEST_F(Updates, OfCountersHashesAndSetsAreRefusedWhereTheLastWriterWins) {
   EXPECT_EQ(update(first_, {Change::set("a"), Change::append("b")}), 2);
 }
 
-TEST_F(Updates, AreRefusedUntilEveryMemberReadsTypedValues) {
-  Features older = supported_features();
-  older.erase(kTypedValuesFeature);
-  ring_.node(third_).install(older);
-  ring_.restart(third_);
-
-  EXPECT_EQ(status_of(Change::increment()).code(), StatusCode::kForbidden);
-  EXPECT_EQ(shown(), "absent");
-
-  ring_.node(third_).install(supported_features());
-  ring_.restart(third_);
-  EXPECT_EQ(update(first_, {Change::increment()}), 1);
-
-  ring_.node(third_).install(older);
-  ring_.restart(third_);
-  EXPECT_FALSE(ring_.node(third_).running());
-}
-
 }  // namespace
 }  // namespace ringkv::simulation

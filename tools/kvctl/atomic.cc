@@ -50,14 +50,13 @@ int run_atomic(Session& session, const AtomicVerb& verb) {
 
 void add_atomic(CommandLine& line) {
   auto& asked = line.keep<AtomicVerb>();
-  CLI::App& atomic = line.verb(
-      "atomic",
-      "Change several keys together, or change nothing\n"
-      "The file lists up to 100 entries, each a put, delete, update, get or check of a key in a "
-      "consistent bucket. The answer is printed as JSON. A false condition or bound exits with 1. After "
-      "the first atomic write, the cluster can't be downgraded to release 0.3.0.",
-      "kvctl --bucket shop atomic sale.json\n"
-      R"(echo '{"ops":[{"op":"get","key":"a"}]}' | kvctl --bucket shop atomic -)");
+  CLI::App& atomic =
+      line.verb("atomic",
+                "Change several keys together, or change nothing\n"
+                "The file lists up to 100 entries, each a put, delete, update, get or check of a key in a "
+                "consistent bucket. The answer is printed as JSON. A false condition or bound exits with 1.",
+                "kvctl --bucket shop atomic sale.json\n"
+                R"(echo '{"ops":[{"op":"get","key":"a"}]}' | kvctl --bucket shop atomic -)");
   add_words(atomic, {{"FILE", "The JSON of POST /v1/atomic, or - to read it from standard input"}});
   add_operation_id_flag(atomic, asked.operation_id);
   line.when_given(atomic, [&]() -> Verb {

@@ -100,8 +100,7 @@ int run_list_buckets(Session& session) {
 constexpr const char* kBucketScopeHelp =
     "Which replicas count for --r and --w: those of all sites (global), or only those of the client's site "
     "(local). In a local bucket, \"all\" means the copies of the smallest site. A consistent bucket is "
-    "always global. After the first local bucket, the cluster can't be "
-    "downgraded to release 0.2.0";
+    "always global";
 
 template <class Bytes>
 void add_max_size(CLI::App& command, Bytes& max_bytes) {
@@ -116,7 +115,7 @@ void add_max_size(CLI::App& command, Bytes& max_bytes) {
       .add_option_function<std::string>(
           "--max-size", take,
           "Refuse new data once one copy of the keys and values has about this size, such as 10GiB. Deletes "
-          "always work. After the first limit, the cluster can't be downgraded to release 0.3.0")
+          "always work")
       ->type_name("SIZE|none");
 }
 
@@ -146,8 +145,7 @@ void add_bucket_creation(CommandLine& line, CLI::App& bucket) {
           "How concurrent puts are resolved. siblings keeps all their values until a later put replaces "
           "them. lww (last write wins) keeps only the value with the latest timestamp. consistent puts the "
           "reads and writes of each key into one order, and allows conditions such as --if-absent. It needs "
-          "a majority of the key's owners, and takes no --r or --w. After the first consistent bucket, the "
-          "cluster can't be downgraded to release 0.2.0 (default: siblings)")
+          "a majority of the key's owners, and takes no --r or --w (default: siblings)")
       ->transform(CLI::IsMember({"siblings", "lww", "consistent"}, CLI::ignore_case).description(""))
       ->type_name("siblings|lww|consistent");
   add_replica_count(create, "--r", asked.bucket.r,
@@ -159,8 +157,7 @@ void add_bucket_creation(CommandLine& line, CLI::App& bucket) {
       .add_option_function<std::string>(
           "--separator", [&](const std::string& text) { asked.bucket.separator = separator_of_flag(text); },
           "Make the bucket ordered: keys with the same part before this byte lie together, and scan reads "
-          "them in order. Give one character, or \\xHH. It can't be changed later. After the first ordered "
-          "bucket, the cluster can't be downgraded to release 0.2.0")
+          "them in order. Give one character, or \\xHH. It can't be changed later")
       ->type_name("C");
   add_max_size(create, asked.bucket.max_bytes);
   add_scope(create, scope, std::string(kBucketScopeHelp) + " (default: global)");
@@ -204,8 +201,7 @@ void add_bucket_drop(CommandLine& line, CLI::App& bucket) {
       bucket, "drop",
       "Delete a bucket and all its keys permanently\n"
       "The command waits while the members erase their copies. They continue if it is interrupted, and "
-      "a member that is down erases its copies when it returns. After the first drop in a cluster, "
-      "it can't be downgraded to release 0.1.0.",
+      "a member that is down erases its copies when it returns.",
       "kvctl bucket drop sessions --yes");
   add_words(drop, {{"NAME", "The bucket's name"}});
   drop.add_flag("--yes", asked.yes, "Really drop the bucket. Without --yes, nothing changes");

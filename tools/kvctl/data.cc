@@ -324,7 +324,7 @@ void add_increment(CommandLine& line) {
       line.verb("incr",
                 "Add to a counter, and print its new value\n"
                 "A key that does not exist counts as 0. Concurrent increments all count, and leave no "
-                "siblings. After the first one, the cluster can't be downgraded to release 0.1.0.",
+                "siblings.",
                 "kvctl incr visits\n"
                 "kvctl incr stock:apples -5");
   add_words(incr, {key_word(), {"N", "The whole number to add, which may be negative (default: 1)", true}});

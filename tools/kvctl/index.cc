@@ -176,8 +176,7 @@ void add_indexes(CommandLine& line) {
       "The index lists the keys whose value is a JSON object with all its fields. In a consistent bucket, it "
       "lists hashes too. It is no error if the index exists with the same fields. The command doesn't wait "
       "for a member that is down. The exit code is 1 if another member hasn't finished within --timeout, or "
-      "has made no progress for 10 minutes, or has a full disk. After the first index, the cluster can't be "
-      "downgraded to release 0.4.0.",
+      "has made no progress for 10 minutes, or has a full disk.",
       "kvctl index create issues by-age --field status --field created:number");
   add_words(create,
             {{"BUCKET", kIndexBucketHelp}, {"NAME", "The index's name: 1 to 64 of A-Z a-z 0-9 . _ -"}});

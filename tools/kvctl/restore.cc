@@ -187,8 +187,7 @@ void add_restore(CommandLine& line) {
       "It needs an ID if DIR has backups of several clusters, or if the newest backup has only one bucket "
       "and older ones have others. It also needs one for a consistent bucket if only an older backup has a "
       "moment. It needs the role admin.\n"
-      "Clients can see a restore that is half done, and must not use contexts that they got before it. After "
-      "the first restore, the cluster can't be downgraded to release 0.1.0.",
+      "Clients can see a restore that is half done, and must not use contexts that they got before it.",
       "kvctl restore /var/backups/ringkv\n"
       "kvctl restore /var/backups/ringkv --bucket carts --mode missing\n"
       "kvctl restore /var/backups/ringkv 20270115T031500Z --bucket carts --into old-carts");

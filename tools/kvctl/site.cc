@@ -16,11 +16,6 @@ struct RenameSiteVerb {
 int run_list_sites(Session& session) {
   const Result<ClusterStatus> status = session.admin().status();
   if (!status.ok()) return fail(status.status());
-  if (status->sites.empty()) {
-    return fail(
-        invalid_argument("the node at " + session.store().node() +
-                         " runs a release without sites; upgrade it to 0.3.0 or later, or ask another node"));
-  }
   write_out(session.target().json ? to_json(status->sites) + '\n' : to_text(status->sites));
   return kDone;
 }
@@ -56,7 +51,7 @@ void add_sites(CommandLine& line) {
       site, "rename",
       "Give a site another name\n"
       "No data moves, and running clients continue. A node that is started with --site needs the new "
-      "name from then on. After the first rename, the cluster can't be downgraded to release 0.2.0.",
+      "name from then on.",
       "kvctl site rename default eu");
   add_words(rename,
             {{"OLD", "The site's name. A cluster's first site is called default, unless it was named"},

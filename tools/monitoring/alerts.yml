@@ -11,8 +11,7 @@ groups:
           summary: "Prometheus can't scrape {{ $labels.instance }}."
 
       - alert: RingkvMemberDown
-        # A node that waits for a plan has no cluster and no rack yet, and is nobody's member. Releases up to 0.2.0
-        # have no label cluster_id, so the rack tells their members apart from such a node.
+        # A node that waits for a plan has no cluster and no rack yet, and is nobody's member.
         expr: |
           min by (job, member) (
             ringkv_member_up

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <limits>
 
-#include "base/ring/features.h"
 #include "base/text.h"
 
 namespace ringkv::simulation {
@@ -15,26 +14,18 @@ constexpr uint64_t kStormRestartsMore = 10;
 constexpr uint64_t kRestartPauseMicrosMax = 2'500'000;
 constexpr uint64_t kStormDelayMicrosMax = 1'000'000;
 constexpr Duration kCalmMax = std::chrono::seconds(80);
-constexpr Duration kOldReleaseCalm = std::chrono::seconds(35);
 constexpr Duration kAgeingStep = std::chrono::milliseconds(100);
 constexpr Duration kShortFloorsWithin = std::chrono::minutes(3);
 
 }  // namespace
 
-Ageing::Ageing(SimulatedRing& ring, uint64_t seed)
-    : ring_(ring), random_(hash_bytes(seed, "ageing")), is_old_release_(random_.one_in(4)) {
-  if (!is_old_release_) return;
-  Features old = supported_features();
-  old.erase(kRetiredBootsFeature);
-  for (const auto& node : ring_.nodes()) node->install(old);
-}
+Ageing::Ageing(SimulatedRing& ring, uint64_t seed) : ring_(ring), random_(hash_bytes(seed, "ageing")) {}
 
 void Ageing::run(Duration duration) {
   const Time end = ring_.now() + duration;
   while (ring_.now() < end && !ring_.violation()) {
     storm();
     calm(end);
-    if (is_old_release_) upgrade();
   }
 }
 
@@ -56,7 +47,6 @@ void Ageing::restart(SimulatedNode& node) {
 }
 
 void Ageing::calm(Time end) {
-  if (is_old_release_) return ring_.pass(kOldReleaseCalm);
   const uint64_t next = batches().closed_by_all + 1;
   const uint64_t step = random_.below(4);
   const auto is_reached = [&](const Batches& now) {
@@ -64,26 +54,12 @@ void Ageing::calm(Time end) {
     return (step == 1 ? now.closed_by_one : now.closed_by_all) >= next;
   };
   for (end = std::min(end, ring_.now() + kCalmMax); ring_.now() < end && !ring_.violation();) {
-    ring_.drop_draft();
     ring_.pass(kAgeingStep);
     if (is_reached(batches())) break;
   }
   ring_.pass(Duration(random_.below(kStormDelayMicrosMax)));
   const Batches now = batches();
   if (now.closed_by_one > now.closed_by_all) ring_.sightings().saw(sighting::kStormAmidClosing);
-}
-
-void Ageing::upgrade() {
-  is_old_release_ = false;
-  const std::vector<const Life*> lives = members();
-  const auto has_closed = [](const Life* life) { return !life->store().floors().closed().empty(); };
-  if (std::any_of(lives.begin(), lives.end(), has_closed))
-    ring_.sightings().saw(sighting::kUpgradedWithClosed);
-  for (const auto& node : ring_.nodes()) {
-    node->install(supported_features());
-    if (node->running()) node->kill();
-    ring_.pass(Duration(random_.below(kRestartPauseMicrosMax)));
-  }
 }
 
 std::vector<const Life*> Ageing::members() const {
@@ -127,7 +103,6 @@ void Ageing::demand_short_floors() {
   if (ring_.violation() || !ring_.gone().empty()) return;
   const Time give_up_at = ring_.now() + kShortFloorsWithin;
   while (long_floor() && ring_.now() < give_up_at && !ring_.violation()) {
-    ring_.drop_draft();  // The ring doesn't record the feature retired-boots while a plan is drafted.
     ring_.pass(std::chrono::seconds(1));
   }
   ring_.note(long_floor());

@@ -14,7 +14,6 @@ namespace ringkv::simulation {
 
 class Ageing {
  public:
-  // Call before the ring is founded. Some seeds begin with a release that doesn't retire boots.
   Ageing(SimulatedRing& ring, uint64_t seed);
 
   void run(Duration duration);
@@ -32,14 +31,12 @@ class Ageing {
   void storm();
   void restart(SimulatedNode& node);
   void calm(Time end);
-  void upgrade();
   Batches batches() const;
   std::vector<const Life*> members() const;
   std::optional<Violation> long_floor() const;
 
   SimulatedRing& ring_;
   SeededRandom random_;
-  bool is_old_release_ = false;
 };
 
 }  // namespace ringkv::simulation

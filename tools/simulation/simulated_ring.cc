@@ -180,11 +180,6 @@ void SimulatedRing::add_nemesis() {
   setting.damages_indexes = settings_.indexes;
   if (settings_.long_links) spread_out(setting.clients);
   setting.requests_under_way = [this] { return workload_->under_way() > 0; };
-  setting.needs_all_members = [this] {
-    if (registers_ != nullptr && registers_->awaits_feature()) return true;
-    if (indexes_ != nullptr && !indexes_->is_set_up()) return true;
-    return (settings_.consistent || settings_.ordered) && !workload_->ready();
-  };
   setting.on_other_disk = [this](const SimulatedNode& node) { watch_.forget(node.name(), node.node()); };
   nemesis_ = std::make_unique<Nemesis>(strikes_world_, network_, std::move(setting), history_);
 }
@@ -522,7 +517,7 @@ void SimulatedRing::found() {
   while (!is_founded() && events_.now() < give_up_at && !violation_) pass(kStep);
   workload_->start();
   // Among faults, a short run could end before its first atomic write.
-  while (settings_.atomic && registers_->awaits_feature() && now() < give_up_at && !violation_) pass(kStep);
+  while (settings_.atomic && registers_->awaits_buckets() && now() < give_up_at && !violation_) pass(kStep);
   while (indexes_ != nullptr && !indexes_->is_set_up() && now() < give_up_at && !violation_) pass(kStep);
   if (tls_operator_ != nullptr) tls_operator_->change_within(settings_.duration / 2);
   if (!in_peace) return;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/requests/newer_forms.h"
+#include "base/requests/admin_requests.h"
 #include "base/requests/security_requests.h"
 #include "base/ring/ring_description.h"
 #include "base/text.h"
@@ -35,14 +35,10 @@ std::string node_message(const Request& request) {
 
 template <class Request>
 std::string encode_by_row(const Request& request) {
-  const WireForm form = wire_form_of(request);
+  const WireForm& form = Request::kTraits.wire;
   const Field own{.number = form.field};
   MessageWriter out;
-  if (form.comes_with != ComesWith::kNothing) {
-    const bool carries_node = form.comes_with != ComesWith::kRouting;
-    out.add_value({.number = static_cast<uint32_t>(form.comes_with)},
-                  carries_node ? node_message(request) : "");
-  }
+  if (form.node_field != 0) out.add_value({.number = form.node_field}, node_message(request));
   switch (form.content) {
     case WireContent::kFields: {
       MessageWriter fields;
@@ -94,8 +90,7 @@ ClientRequest::Body decode_by_row(std::string_view message, const WireForm& form
       if (!is_true) in.fail();
     }
   }
-  if (form.comes_with == ComesWith::kHints || form.comes_with == ComesWith::kPurge)
-    read_node(message, static_cast<uint32_t>(form.comes_with), in, request);
+  if (form.node_field != 0) read_node(message, form.node_field, in, request);
   return request;
 }
 
@@ -105,30 +100,44 @@ struct RequestDecoder {
   ClientRequest::Body (*decode)(std::string_view message, const WireForm& form, MessageReader& in);
 };
 
-// Returns the decoders by their fields. It is never destroyed, because nodes may run while the process exits.
-const std::map<uint64_t, RequestDecoder>& request_decoders() {
+using RequestDecoders = std::map<uint64_t, RequestDecoder>;  // by field
+
+template <class Request>
+void add_decoder(const WireForm& form, RequestDecoders& decoders) {
+  const RequestDecoder decoder{Request::kTraits.name, form, &decode_by_row<Request>};
+  CHECK(form.field != 0 && decoders.emplace(form.field, decoder).second);
+}
+
+// Release 0.7.0 sends these requests in other fields if they use certain settings.
+void add_aliases(RequestDecoders& decoders) {
+  for (const uint32_t field : {39, 48, 57})
+    add_decoder<ClientCreateBucket>({.field = field, .content = WireContent::kOnlyField}, decoders);
+  for (const uint32_t field : {45, 49, 58}) add_decoder<ClientChangeBucket>({.field = field}, decoders);
+  add_decoder<ClientPlan>({.field = 46}, decoders);
+  add_decoder<ClientScrub>({.field = 19, .content = WireContent::kNode}, decoders);
+}
+
+// The table is never destroyed, because nodes may run while the process exits.
+const RequestDecoders& request_decoders() {
   static const auto* const decoders = [] {
-    auto* by_field = new std::map<uint64_t, RequestDecoder>;
+    auto* by_field = new RequestDecoders;
     AdminRequest::each_kind([by_field]<class Request>(std::type_identity<Request>) {
-      const auto add = [by_field](const WireForm& form) {
-        const RequestDecoder decoder{Request::kTraits.name, form, &decode_by_row<Request>};
-        CHECK(form.field != 0 && by_field->emplace(form.field, decoder).first->second.name == decoder.name);
-      };
-      add(Request::kTraits.wire);
-      for (const NewerForm<Request>& newer : kNewerForms<Request>) add(newer.wire);
+      add_decoder<Request>(Request::kTraits.wire, *by_field);
     });
+    add_aliases(*by_field);
     return by_field;
   }();
   return *decoders;
 }
 
-// A request that comes with an older one counts instead of that one.
+// A `node_field` has the number of another request, and release 0.7.0 adds an empty `routing` to many
+// requests. Those numbers are lower than that of the real request, so the highest one counts.
 const RequestDecoder* decoder_for(std::string_view message, MessageReader& in) {
   const RequestDecoder* chosen = nullptr;
   in.each_number(message, [&chosen](uint64_t number) {
     const auto known = request_decoders().find(number);
     if (known == request_decoders().end()) return;
-    if (chosen == nullptr || known->second.form.comes_with != ComesWith::kNothing) chosen = &known->second;
+    if (chosen == nullptr || number > chosen->form.field) chosen = &known->second;
   });
   return chosen;
 }

@@ -65,7 +65,6 @@ struct FieldOfWrite {
   wire::Put* operator()(const EncodedRun&) const { return outermost.mutable_run(); }
 };
 
-// A release without conditions would skip a new field of Put, and then write unconditionally.
 wire::Put& message_for(const ClientPut& put, wire::ClientRequest& request) {
   if (put.step) {
     wire::AtomicStep& step = *request.mutable_atomic_step();
@@ -74,7 +73,6 @@ wire::Put& message_for(const ClientPut& put, wire::ClientRequest& request) {
     return *std::visit(FieldOfWrite<wire::AtomicStep>{step, request}, put.change);
   }
   if (!put.if_revision) return *std::visit(FieldOfWrite<wire::ClientRequest>{request, request}, put.change);
-  request.mutable_routing();
   wire::ConditionalWrite& conditional = *request.mutable_conditional_write();
   conditional.set_if_revision(*put.if_revision);
   return *std::visit(FieldOfWrite<wire::ConditionalWrite>{conditional, request}, put.change);
@@ -192,9 +190,9 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_first_token(scan.exported->first_token);
   range.set_last_token(scan.exported->last_token);
   range.set_all_acknowledged(scan.exported->all_acknowledged);
-  range.set_allow_ordered(scan.exported->allow_ordered);
+  range.set_allow_ordered(true);
   range.set_first_key(scan.exported->first_key);
-  range.set_knows_consistent_buckets(scan.exported->knows_consistent_buckets);
+  range.set_knows_consistent_buckets(true);
   range.set_cut(scan.exported->cut);
   range.set_keeper(scan.exported->keeper);
   range.set_salvage(scan.exported->salvage);
@@ -202,20 +200,20 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
 }
 
 void fill(const ClientScan& scan, wire::ClientRequest& request) {
-  if (scan.has_range_options() || scan.reads_index() || scan.selection() != nullptr)
-    request.mutable_routing();
-  if (scan.selection() != nullptr) return fill_scan(scan, *request.mutable_selected_export());
-  if (scan.reads_index()) return fill_scan(scan, *request.mutable_index_scan());
-  fill_scan(scan, scan.has_range_options() ? *request.mutable_range() : *request.mutable_scan());
+  fill_scan(scan, scan.selection() != nullptr ? *request.mutable_selected_export() : *request.mutable_scan());
 }
 
 ClientScan body_from(const wire::Scan& message) {
   ClientScan scan{message.bucket(), message.prefix(), message.after(), message.limit(), message.values()};
   if (message.has_exported()) {
     const wire::ExportRange& range = message.exported();
-    scan.exported = ExportRange{range.first_token(),   range.last_token(), range.all_acknowledged(),
-                                range.allow_ordered(), range.first_key(),  range.knows_consistent_buckets(),
-                                range.cut(),           range.keeper(),     range.salvage()};
+    scan.exported = ExportRange{.first_token = range.first_token(),
+                                .last_token = range.last_token(),
+                                .all_acknowledged = range.all_acknowledged(),
+                                .first_key = range.first_key(),
+                                .cut = range.cut(),
+                                .keeper = range.keeper(),
+                                .salvage = range.salvage()};
   }
   scan.from = message.from();
   scan.until = message.until();
@@ -234,7 +232,6 @@ Result<ClientRequest::Body> selected_export_from(const wire::Scan& message) {
 }
 
 void fill(const ClientWatch& watch, wire::ClientRequest& request) {
-  request.mutable_routing();
   wire::Watch& message = *request.mutable_watch();
   message.set_bucket(watch.bucket);
   message.set_key(watch.key);
@@ -248,7 +245,6 @@ ClientWatch body_from(const wire::Watch& message) {
 }
 
 void fill(const ClientWaitingScan& waiting, wire::ClientRequest& request) {
-  request.mutable_routing();
   wire::WaitingScan& message =
       waiting.watches_group ? *request.mutable_watch_group() : *request.mutable_waiting_scan();
   fill_scan(waiting.scan, *message.mutable_scan());
@@ -260,13 +256,9 @@ ClientWaitingScan body_from(const wire::WaitingScan& message, bool watches_group
 }
 
 void fill(const ClientCancelWait& cancel, wire::ClientRequest& request) {
-  request.mutable_routing();
   request.set_cancel_wait(cancel.number);
 }
 
-// A newer kind of request also sets `routing`, so that an older release answers that harmless request instead
-// of closing the connection. `routing` is an administrative request, and those count only if there is no
-// other.
 Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, const Frame& frame) {
   const std::string_view value = frame.values;
   using Body = ClientRequest::Body;
@@ -318,9 +310,9 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_node(welcome.node.value);
   message.set_name(welcome.name);
   message.set_boot(welcome.boot.value);
-  message.set_takes_conditions(welcome.takes_conditions);
+  message.set_takes_conditions(true);
   message.set_site(welcome.site);
-  message.set_takes_atomic(welcome.takes_atomic);
+  message.set_takes_atomic(true);
   message.set_takes_runs(welcome.takes_runs);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
@@ -396,14 +388,8 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
   if (!parsed.ok()) return parsed.status();
   const wire::Welcome& message = **parsed;
-  return Welcome{message.protocol(),
-                 {message.cluster()},
-                 {message.node()},
-                 message.name(),
-                 {message.boot()},
-                 message.takes_conditions(),
-                 message.has_site() ? message.site() : kFirstSite,
-                 message.takes_atomic(),
+  return Welcome{message.protocol(),  {message.cluster()}, {message.node()},
+                 message.name(),      {message.boot()},    message.has_site() ? message.site() : kFirstSite,
                  message.takes_runs()};
 }
 

@@ -33,9 +33,7 @@ struct Welcome {
   NodeId node;
   std::string name;
   Boot boot;
-  bool takes_conditions = true;  // Releases before 0.3.0 must not be sent a write with `if_revision`.
   SiteNumber site = kFirstSite;  // The node is in this site. It is kNoSite while its site has no copies.
-  bool takes_atomic = true;      // Releases before 0.4.0 must not be sent an atomic write.
   bool takes_runs = true;        // A client refuses a node without it, which is older than 0.7.0.
 };
 

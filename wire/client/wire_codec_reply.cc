@@ -205,10 +205,7 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
 void fill(const EncodedExport& page, wire::ClientReply& reply, ValueList& values) {
   reply.set_export_bytes(page.bytes.size());
   values.add(page.bytes);
-  if (page.cut == 0) return;
-  reply.mutable_export_cut()->set_id(page.cut);
-  for (const Partition partition : page.partitions_with_intents)
-    reply.mutable_export_cut()->add_partitions_with_intents(partition);
+  if (page.cut != 0) reply.mutable_export_cut()->set_id(page.cut);
 }
 
 ScanPage body_from(const wire::Page& message, ValueReader& values) {
@@ -359,11 +356,8 @@ Result<ClientReply::Body> body_from(const wire::ClientReply& reply, ValueReader&
   if (reply.has_values()) return Body(body_from(reply.values(), values));
   if (reply.has_exists()) return Body(ExistsAnswer{reply.exists().found()});
   if (reply.has_page()) return Body(body_from(reply.page(), values));
-  if (reply.has_export_bytes()) {
-    const auto& locked = reply.export_cut().partitions_with_intents();
-    return Body(EncodedExport{
-        values.take(reply.export_bytes()), reply.export_cut().id(), {locked.begin(), locked.end()}});
-  }
+  if (reply.has_export_bytes())
+    return Body(EncodedExport{values.take(reply.export_bytes()), reply.export_cut().id()});
   if (reply.has_local_record()) return Body(body_from(reply.local_record(), values));
   if (reply.has_explanation()) return Body(body_from(reply.explanation(), values));
   if (reply.has_statistics()) return Body(body_from(reply.statistics()));

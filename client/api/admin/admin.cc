@@ -4,7 +4,6 @@
 #include <random>
 
 #include "base/requests/client_message.h"
-#include "base/requests/newer_forms.h"
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
 #include "base/ring/index_description.h"
@@ -39,18 +38,6 @@ uint64_t random_request_id() {
 
 // The node refuses zero with the allowed range.
 uint64_t ttl_ms_of(std::chrono::milliseconds ttl) { return ttl.count() < 0 ? 0 : ttl.count(); }
-
-// Returns the error for a node that has answered the older request, or OK. Reports that come with a request
-// for hints are gathered from many members, and their callers word that error.
-Status check_is_known(const WireForm& form, Effect effect, const ClientReply& reply) {
-  if (form.comes_with == ComesWith::kPurge && holds_body<PurgeReport>(reply.body))
-    return forbidden(cat("this member, or the node that was asked, runs ", form.older_release()));
-  if (form.comes_with != ComesWith::kRouting || !is_from_older_release(reply)) return {};
-  const std::string_view advice = effect == Effect::kChange
-                                      ? ", so nothing was changed; upgrade all members first"
-                                      : "; ask an upgraded node";
-  return forbidden(cat("the node runs ", form.older_release(), advice));
-}
 
 std::string fixed_settings_of(const BucketInfo& bucket) {
   const std::string separator =
@@ -108,12 +95,7 @@ size_t copies_in_ring(const RingInfo& ring) {
 
 ClientReply Admin::ask(ClientRequest request) {
   request.timeout = std::min<std::chrono::milliseconds>(timeout_, std::chrono::hours(24));
-  const WireForm form = visit_body([](const auto& body) { return wire_form_of(body); }, request.body);
-  const Effect effect = traits_of(request).effect;
-  ClientReply reply =
-      await_reply(store_, [&](auto done) { store_.submit(std::move(request), std::move(done)); });
-  if (Status status = check_is_known(form, effect, reply); !status.ok()) return {.status = std::move(status)};
-  return reply;
+  return await_reply(store_, [&](auto done) { store_.submit(std::move(request), std::move(done)); });
 }
 
 Result<SecurityReport> Admin::ask_security(ClientSecurity request) {
@@ -129,8 +111,7 @@ Result<ClusterStatus> Admin::checked_status() {
 Result<ClusterHealth> Admin::health() {
   const Result<ClusterStatus> status = checked_status();
   if (!status.ok()) return status.status();
-  if (!status->health)
-    return unavailable("the node asked runs release 0.1.0, which has no health check: ask an upgraded node");
+  if (!status->health) return corruption("the node's answer lacks its health check");
   return *status->health;
 }
 
@@ -164,7 +145,7 @@ Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
   Status created = create_bucket(bucket);
   if (created.reason() == StatusReason::kBucketExists && bucket.indexes.empty()) return {};
   if (created.code() != StatusCode::kInvalidArgument) return created;
-  // Another program may have created the bucket meanwhile, and releases up to 0.3.0 give no reason.
+  // Another program may have created the bucket meanwhile, with other indexes or settings.
   const Result<std::vector<BucketInfo>> after = buckets();
   return after.ok() ? match_bucket(*this, *after, bucket).value_or(created) : created;
 }
@@ -226,15 +207,11 @@ Result<TransferReport> Admin::transfers(std::string_view node) {
 Result<HotKeyReport> Admin::hot_keys(std::string_view node, std::string_view bucket) {
   ClientHotKeys request{.node = std::string(node), .all_buckets = bucket.empty()};
   if (!bucket.empty()) request.buckets.emplace_back(bucket);
-  return hot_keys_from(ask({std::move(request), {}}));
+  return result_from<HotKeyReport>(ask({std::move(request), {}}));
 }
 
 Result<SlowReport> Admin::slow_requests(std::string_view node) {
-  ClientReply reply = ask({ClientSlowRequests{std::string(node)}, {}});
-  if (!holds_body<std::vector<HintInfo>>(reply.body)) return result_from<SlowReport>(std::move(reply));
-  const std::string release = ClientSlowRequests::kTraits.wire.older_release();
-  return unavailable(node.empty() ? cat("the node asked runs ", release, ": ask an upgraded node")
-                                  : "it runs " + release);
+  return result_from<SlowReport>(ask({ClientSlowRequests{std::string(node)}, {}}));
 }
 
 Status Admin::throttle(uint64_t bytes_per_second) {

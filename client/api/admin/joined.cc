@@ -82,15 +82,6 @@ std::optional<std::string> missing_vote(const ClusterStatus& status, const Membe
   return text;
 }
 
-// A node of release 0.1.0 says only how many members vote, and not which.
-std::optional<std::string> missing_unnamed_votes(const ClusterStatus& status) {
-  const auto may_vote = [](const MemberInfo& member) { return !member.voter && member.status != "lost"; };
-  const auto members =
-      static_cast<size_t>(std::count_if(status.members.begin(), status.members.end(), may_vote));
-  if (status.voters == 0 || status.voters >= members) return std::nullopt;
-  return "only " + std::to_string(status.voters) + " of " + counted(members, "member") + " have a vote";
-}
-
 std::string not_a_member(const ClusterStatus& status, const std::string& name) {
   if (std::find(status.waiting.begin(), status.waiting.end(), name) != status.waiting.end())
     return name + " waits for a plan: `kvctl plan join " + name + "`, then `kvctl plan commit`";
@@ -113,7 +104,7 @@ std::optional<std::string> missing_of_member(const ClusterStatus& status, const 
   if (member.incomplete_partitions.value_or(0) + member.takeover_ready.value_or(0) >
       member.takeover_partitions.value_or(0))
     return member.name + " has " + refill_of(member);
-  return missing_unnamed_votes(status);
+  return std::nullopt;
 }
 
 }  // namespace
@@ -132,7 +123,7 @@ std::optional<std::string> missing_for_joined(const ClusterStatus& status) {
   for (const MemberInfo& member : status.members) {
     if (auto why = missing_vote(status, member)) return why;
   }
-  return missing_unnamed_votes(status);
+  return std::nullopt;
 }
 
 std::optional<std::string> missing_for_joined(const ClusterStatus& status, const std::string& name) {

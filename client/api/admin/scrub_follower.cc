@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <utility>
-#include <vector>
 
 #include "base/text.h"
 
@@ -23,19 +22,13 @@ ClientReply unfinished(ScrubReport report, std::string_view why) {
 ScrubFollower::ScrubFollower(std::string node, uint64_t id, std::optional<Duration> timeout)
     : request_{.node = std::move(node), .id = id | 1}, patience_(timeout) {}
 
-// A release before 0.6.0 reports no progress, so it gets all the time that a request can have.
 ClientRequest ScrubFollower::next_request(Duration now) const {
   constexpr Duration kRequestMin = std::chrono::milliseconds(100);
   constexpr Duration kRequestMax = std::chrono::hours(24);
-  const bool is_unlimited = request_.id == 0 && !patience_.has_timeout();
-  return {request_, is_unlimited ? kRequestMax : std::clamp(patience_.left(now), kRequestMin, kRequestMax)};
+  return {request_, std::clamp(patience_.left(now), kRequestMin, kRequestMax)};
 }
 
 std::optional<ClientReply> ScrubFollower::on_reply(ClientReply reply, Duration now) {
-  if (request_.id != 0 && holds_body<std::vector<HintInfo>>(reply.body)) {
-    request_ = {.node = request_.node};
-    return std::nullopt;
-  }
   // The member has restarted, so its scrub begins again. What it had found may have been mended since.
   if (reply.status.code() == StatusCode::kNotFound && std::exchange(request_.continues, false)) {
     if (progress_.problems.empty()) return std::nullopt;

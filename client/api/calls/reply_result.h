@@ -23,32 +23,19 @@ Result<T> result_from(ClientReply reply) {
   return corruption("the node's reply does not match the type of the request");
 }
 
-// A release without hot keys takes the request for one about its hints.
-inline Result<HotKeyReport> hot_keys_from(ClientReply reply) {
-  if (holds_body<std::vector<HintInfo>>(reply.body))
-    return unavailable("it runs " + ClientHotKeys::kTraits.wire.older_release());
-  return result_from<HotKeyReport>(std::move(reply));
-}
-
 // A member sends its tasks with its transfers.
 inline Result<TaskReport> tasks_from(ClientReply reply) {
   Result<TransferReport> report = result_from<TransferReport>(std::move(reply));
   if (!report.ok()) return report.status();
-  if (!report->background)
-    return unavailable("it runs a release before 0.6.0, which does not list its tasks");
+  if (!report->background) return corruption("the node's answer lacks its tasks");
   return *std::move(report->background);
 }
-
-// A release before 0.3.0 takes a request that needs a later feature for one about its routing table.
-inline bool is_from_older_release(const ClientReply& reply) { return holds_body<RoutingTable>(reply.body); }
 
 // Adds the reply of `member` to the answers, or its error to the reasons of those that gave none.
 template <class Report>
 void add_reply(const std::string& member, ClientReply reply, Asked<Report>& asked) {
   Result<Report> report = [&reply] {
-    if constexpr (std::is_same_v<Report, HotKeyReport>) {
-      return hot_keys_from(std::move(reply));
-    } else if constexpr (std::is_same_v<Report, TaskReport>) {
+    if constexpr (std::is_same_v<Report, TaskReport>) {
       return tasks_from(std::move(reply));
     } else {
       return result_from<Report>(std::move(reply));

@@ -100,16 +100,6 @@ ClientRequest scan_request(const ScanOptions& options) {
   return {ClientWaitingScan{std::move(scan), wait_ms}, timeout_from(options.timeout)};
 }
 
-Result<ScanPage> scan_page_from(ClientReply reply, bool of_index) {
-  if (!is_from_older_release(reply)) return result_from<ScanPage>(std::move(reply));
-  if (of_index)
-    return forbidden("the node runs a release before 0.5.0, which has no indexes; upgrade all members");
-  return invalid_argument(
-      "a scan with from, until or reverse needs an ordered bucket, and the node runs a release before 0.3.0, "
-      "which has none; after an upgrade of all members, `kvctl bucket create NAME --separator /` creates "
-      "one");
-}
-
 ClientRequest awaited(ClientRequest request) {
   request.caller_waits = true;
   return request;
@@ -221,14 +211,13 @@ Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
 }
 
 Result<ScanPage> Store::scan(const ScanOptions& options) {
-  return scan_page_from(
-      await_reply(*this, [&](auto done) { submit(scan_request(options), std::move(done)); }),
-      !options.index.name.empty());
+  return result_from<ScanPage>(
+      await_reply(*this, [&](auto done) { submit(scan_request(options), std::move(done)); }));
 }
 
 WaitHandle Store::scan(const ScanOptions& options, Callback<ScanPage> done) {
-  auto on_reply = [done = std::move(done), of_index = !options.index.name.empty()](ClientReply reply) {
-    done(scan_page_from(std::move(reply), of_index));
+  auto on_reply = [done = std::move(done)](ClientReply reply) {
+    done(result_from<ScanPage>(std::move(reply)));
   };
   if (options.wait.count() != 0) return submit_wait(scan_request(options), std::move(on_reply));
   submit(scan_request(options), std::move(on_reply));

@@ -17,23 +17,22 @@ namespace {
 
 ClientRequest export_request(const ExportOptions& options) {
   return {ClientScan{options.bucket, options.prefix, options.after, options.limit, options.values,
-                     ExportRange{options.first_token, options.last_token, options.all_acknowledged,
-                                 options.allow_ordered, options.first_key, true, options.cut.number,
-                                 options.cut.keeper, options.salvage}},
+                     ExportRange{.first_token = options.first_token,
+                                 .last_token = options.last_token,
+                                 .all_acknowledged = options.all_acknowledged,
+                                 .first_key = options.first_key,
+                                 .cut = options.cut.number,
+                                 .keeper = options.cut.keeper,
+                                 .salvage = options.salvage}},
           timeout_from(options.timeout)};
 }
 
-// A node applies `first_key` only to an ordered bucket, and older releases don't know it.
+// A node applies `first_key` only to an ordered bucket.
 Result<ExportPage> export_page_from(ClientReply reply, const ExportOptions& options) {
-  if (std::holds_alternative<ScanPage>(reply.body))
-    return invalid_argument("the node runs release 0.1.0, which can't export keys; upgrade it first");
   const Result<EncodedExport> encoded = result_from<EncodedExport>(std::move(reply));
   if (!encoded.ok()) return encoded.status();
-  if (encoded->cut != options.cut.number)
-    return unavailable("the node runs " + ClientCut::kTraits.wire.older_release());
   Result<ExportPage> page = decode_export_page(encoded->bytes);
   if (!page.ok()) return page;
-  page->partitions_with_intents = encoded->partitions_with_intents;
   std::erase_if(page->keys, [&](const ExportedKey& exported) {
     return exported.token == options.first_token && exported.whole.key < options.first_key;
   });
@@ -129,19 +128,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
 Result<Survey> WholeKeys::survey(const SurveyOptions& options) {
   const ClientSurvey request{.node = options.node,
                              .bucket = options.all_buckets ? "" : options.bucket,
-                             .all_buckets = options.all_buckets,
-                             .digests = options.digests};
+                             .all_buckets = options.all_buckets};
   ClientReply reply = await_reply(store_, [&](auto done) {
     store_.submit({request, timeout_from(options.timeout)}, std::move(done));
   });
-  if (holds_body<std::vector<HintInfo>>(reply.body)) {
-    return forbidden(cat(options.node.empty() ? "the node" : options.node, " runs ",
-                         ClientSurvey::kTraits.wire.older_release(), "; upgrade all members first"));
-  }
-  Result<Survey> survey = result_from<Survey>(std::move(reply));
-  if (survey.ok() && survey->digests.size() != survey->digested_partitions.size() * kPartitionDigestBytes)
-    return corruption("the node's digests don't match its partitions");
-  return survey;
+  return result_from<Survey>(std::move(reply));
 }
 
 Status WholeKeys::note_backup(uint64_t started_at_ms, std::chrono::milliseconds timeout) {

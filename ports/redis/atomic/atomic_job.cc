@@ -117,14 +117,12 @@ class AtomicJob final : public RespJob {
   Status or_key_by_key(RespRun& run, const Status& status) {
     const bool is_too_large = status.reason() == StatusReason::kAtomicTooLarge ||
                               (status.code() == StatusCode::kTooLarge && !status.index());
-    if (has_run_ || run.may_have_written() ||
-        (!is_too_large && status.reason() != StatusReason::kAtomicUnsupported))
-      return status;
+    if (has_run_ || run.may_have_written() || !is_too_large) return status;
     const std::string_view command = work_.is_transaction ? "exec" : work_.calls.front().command->name;
     if (!work_.refusal.ok()) {
       resp_count_refused(run.session(), command);
       // The refusal names the limits of an atomic write, so it would mislead about any other limit.
-      if (is_too_large && status.reason() != StatusReason::kAtomicTooLarge) return status;
+      if (status.reason() != StatusReason::kAtomicTooLarge) return status;
       return invalid_argument(cat(work_.refusal.message(), " (", status.message(), ")"));
     }
     resp_count_not_atomic(run.session(), command);

@@ -35,21 +35,7 @@ Status check_lengths(const ClientScan& scan, std::string_view after) {
   return {};
 }
 
-// An older `kvctl dump` takes INVALID_ARGUMENT for a node without exports, and would go on with scans.
-Status check_export(const ClientScan& scan, const ExportRange& range, const BucketDescription& bucket,
-                    std::string_view after) {
-  if (bucket.separator && !range.allow_ordered) {
-    return forbidden(cat("bucket ", display_key(bucket.name),
-                         " is ordered, and this client can't export it: upgrade kvctl to 0.3.0 or later (a "
-                         "program must set ExportOptions::allow_ordered)"));
-  }
-  // Release 0.2.0 would write a backup that no release can restore as it was. Its dumps are correct, and
-  // don't ask for all acknowledged writes.
-  if (bucket.is_consistent() && range.all_acknowledged && !range.knows_consistent_buckets) {
-    return forbidden(
-        cat("bucket ", display_key(bucket.name),
-            " is consistent, and this client can't back it up: upgrade kvctl to 0.3.0 or later"));
-  }
+Status check_export(const ClientScan& scan, const ExportRange& range, std::string_view after) {
   if (range.salvage && (range.cut != 0 || range.all_acknowledged))
     return invalid_argument("an export that salvages can't promise a moment or all acknowledged writes");
   if (scan.has_range_options()) return invalid_argument("an export takes no from, until or reverse");
@@ -138,7 +124,7 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
   if (!after)
     return invalid_argument(cat("cursor ", display_key(scan.after), " is not one that a scan gave"));
   Status status = check_lengths(scan, *after);
-  if (status.ok() && scan.exported) status = check_export(scan, *scan.exported, *bucket, *after);
+  if (status.ok() && scan.exported) status = check_export(scan, *scan.exported, *after);
   if (status.ok() && scan.has_range_options())
     status = check_reads_one_group(*bucket, scan.prefix, "from, until or reverse");
   if (!status.ok()) return status;

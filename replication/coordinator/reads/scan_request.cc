@@ -265,10 +265,6 @@ bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
     failed_.push_back({reply.replica, "has answered with keys out of order"});
     return true;
   }
-  if (selection() != nullptr && !reply.selected) {
-    failed_.push_back({reply.replica, "runs a release without fingerprints"});
-    return true;
-  }
   if (reads_all_buckets()) {
     // An owner may not have erased the records of a dropped bucket yet.
     records_seen_ += std::erase_if(reply.entries, [&view](const ReplicaScanReply::Entry& entry) {
@@ -608,7 +604,6 @@ Status ScanRequest::take_key(std::string_view storage_key, std::vector<Copy> cop
   if (!parts) return {};
   const Partition partition = partition_at(storage_key, view);
   const bool is_locked = has_pinned_intent(copies);
-  if (is_locked) with_intents_.insert(partition);
   // An intent's slot can change the key's value, and leaves the record's hash as it is.
   bool is_plain = !copies.front().is_from_get && !is_locked;
   if (planted(Plant::kFingerprintOfIntent)) is_plain = !copies.front().is_from_get;
@@ -700,7 +695,6 @@ ClientReply::Body ScanRequest::take_page() {
   if (selection() != nullptr) encode_changed_tokens(changed_, page.bytes);
   page.bytes += exported_;
   if (question_.cut) page.cut = question_.cut->id();
-  page.partitions_with_intents.assign(with_intents_.begin(), with_intents_.end());
   return page;
 }
 

@@ -195,7 +195,6 @@ class ScanRequest {
   std::string exported_;        // the encoded keys of an export, in place of `entries_`
   std::vector<Token> changed_;  // of a comparison
   std::string degraded_;
-  std::set<Partition> with_intents_;  // only in a cut
   size_t page_keys_ = 0;
   size_t page_bytes_ = 0;
   size_t records_seen_ = 0;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "storage/record/storage_key.h"
 
@@ -92,7 +91,6 @@ void GroupViews::follow_ring(Entry& entry, Time now, MessageOutbox& outbox) {
   if (!stored || entry.topic) return;
   const Result<WatchTopic> topic = entry.view.listing().topic(*stored, ring_);
   if (!topic.ok()) return reset(entry, topic.status(), now);
-  if (!ring_.ring().description().features.contains(kWatchFeature)) return;
   entry.topic = *topic;
   subscriptions_.add(*topic, *stored, entry.number, now, outbox);
   on_subscribed(entry.number);
@@ -130,7 +128,6 @@ bool GroupViews::read_on(Entry& entry, Moment moment, MessageOutbox& outbox) {
     outbox.send(ring_.self(), WatchRead{last_number_, {*std::move(read), kRequestTimeoutDefault}});
   }
   if (view.reads() == 0) view.end_round(moment);
-  if (!entry.topic) view.compare();  // It gets no notices until the ring has the feature.
   set_alarm(entry);
   return view.reads() == 0;
 }

@@ -53,7 +53,7 @@ class ClientTranscript : public testing::Test {
     EXPECT_FALSE(transport.output(connection()).empty()) << "no greeting";
     transport.output(connection()).clear();
     std::string bytes;
-    codec.encode(Welcome{protocol, cluster, node, "n", boot, true, welcomed_site}, 1, bytes);
+    codec.encode(Welcome{protocol, cluster, node, "n", boot, welcomed_site}, 1, bytes);
     receive(bytes);
   }
 

@@ -7,6 +7,7 @@
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "tests/node/support/node_fixture.h"
+#include "tools/simulation/consistent/backups/pinned_state.h"
 
 namespace ringkv {
 namespace {
@@ -67,14 +68,6 @@ TEST_F(PinsTest, AnExportShowsTheMomentWithTheBatchThatWasUnderWay) {
   EXPECT_EQ(text_of(export_of(0)), "a=later ");
 }
 
-TEST_F(PinsTest, TheDigestsAreThoseOfASurveyAtTheMoment) {
-  const Survey before = get_body<Survey>(ask(ClientSurvey{.digests = true}).body);
-  const Reply taken = send(ClientCut());
-  ASSERT_EQ(put("b", "2"), Status());
-
-  EXPECT_EQ(get_body<CutReport>(taken->value().body).survey.digests, before.digests);
-}
-
 TEST_F(PinsTest, AnAtomicWriteIsWholeOrAbsentAfterEachOfItsCommits) {
   std::set<std::string> seen_with_intents;
   for (int turns = 0; turns < 10; ++turns) {
@@ -93,7 +86,7 @@ TEST_F(PinsTest, AnAtomicWriteIsWholeOrAbsentAfterEachOfItsCommits) {
     EXPECT_TRUE(is_applied || text_of(page) == "x=1 y=1 ") << text_of(page);
     EXPECT_EQ(text_of(export_of(cut, bucket, false), true), text_of(page, true));
     EXPECT_EQ(text_of(export_of(0, bucket), true) == text_of(page, true), is_applied);
-    if (!std::get<EncodedExport>(page.body).partitions_with_intents.empty())
+    if (simulation::holds_intent(pins().opened(node->life()->ring_view().self(), cut)->engine))
       seen_with_intents.insert(text_of(page));
     send(ClientCut{ClientCut::Action::kDrop, "n1", cut});
     pass(1s);

@@ -49,8 +49,7 @@ struct Fixture {
   void pass(Duration duration) {
     for (const Time until = moment.now + duration; moment.now < until;) {
       moment.now += milliseconds(100);
-      closing.tick(
-          moment, blocking, [this](NodeId node) { return pulled.at(node); }, outbox);
+      closing.tick(moment, last_complete, outbox);
       answer_reads();
     }
   }
@@ -70,7 +69,7 @@ struct Fixture {
   void pull_from_both() {
     for (auto& [node, begun] : pulled) begun = moment.now;
   }
-  bool closed(const Actor& actor = kEnded) const { return store.store->floors().is_closed(actor); }
+  bool may_close() const { return closing.may_close(Time::min(), last_complete); }
 
   using milliseconds = std::chrono::milliseconds;
 
@@ -82,12 +81,12 @@ struct Fixture {
   BootClosing closing{environment};
   Moment moment{Time(minutes(10)), 0};
   MessageOutbox outbox;
-  WaitingRecords::BlockedBy blocking{{kEnded, {.records = 1}}};
   std::map<NodeId, std::optional<Time>> pulled{{kSecond, std::nullopt}, {kThird, std::nullopt}};
+  BootClosing::LastComplete last_complete = [this](NodeId node) { return pulled.at(node); };
   int reads = 0;
 };
 
-TEST(BootClosing, ClosesALifeOnceAllRefuseItNobodyHasHintsAndARoundFromEachOtherHasEnded) {
+TEST(BootClosing, MayCloseALifeOnceAllRefuseItNobodyHasHintsAndARoundFromEachOtherHasEnded) {
   Fixture fixture;
   fixture.closing.set_boots(fixture.boots(true, false), fixture.moment);
   fixture.pass(seconds(6));
@@ -95,30 +94,16 @@ TEST(BootClosing, ClosesALifeOnceAllRefuseItNobodyHasHintsAndARoundFromEachOther
 
   fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
   fixture.pass(seconds(6));
-  EXPECT_FALSE(fixture.closed());
+  EXPECT_FALSE(fixture.may_close());
   fixture.pull_from_both();
   fixture.pass(seconds(1));
-  EXPECT_TRUE(fixture.closed());
-  EXPECT_EQ(fixture.environment.statistics.lives_closed, 1U);
-  EXPECT_TRUE(fixture.environment.floors_raised) << "the sweeper looks again";
+  EXPECT_TRUE(fixture.may_close());
 }
 
 void expect_closed_only_where_owned(const Fixture& fixture) {
   for (Partition partition = 0; partition < kTestPartitions; ++partition)
     EXPECT_EQ(fixture.store.store->floor_covers(partition, {kEnded, 1}),
               fixture.ring.is_owner(kSelf, partition));
-}
-
-TEST(BootClosing, ClaimsNothingOfPartitionsThatItMayComeToOwn) {
-  Fixture fixture(2);
-  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
-  fixture.pass(seconds(12));
-  fixture.pull_from_both();
-  fixture.pass(seconds(1));
-  expect_closed_only_where_owned(fixture);
-  fixture.commit();
-  fixture.store.kill();
-  expect_closed_only_where_owned(fixture);
 }
 
 TEST(BootClosing, TakesBackWhatAnEarlierBuildHasClaimedOfThem) {
@@ -128,6 +113,21 @@ TEST(BootClosing, TakesBackWhatAnEarlierBuildHasClaimedOfThem) {
   expect_closed_only_where_owned(fixture);
 }
 
+TEST(BootClosing, LetsAClosedLifeCountInAGainedPartitionOnlyAfterTheRounds) {
+  Fixture fixture;
+  fixture.store.store->leave_out_of_closing(3);
+  fixture.store.store->close_lives({kEnded});
+  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
+  fixture.pass(seconds(12));
+  EXPECT_FALSE(fixture.store.store->floor_covers(3, {kEnded, 1}));
+
+  fixture.pull_from_both();
+  fixture.pass(seconds(1));
+
+  EXPECT_TRUE(fixture.store.store->floor_covers(3, {kEnded, 1}));
+  EXPECT_TRUE(fixture.environment.floors_raised) << "the sweeper looks again";
+}
+
 TEST(BootClosing, WaitsForEachMemberToMeetALaterLife) {
   Fixture fixture;
   fixture.closing.set_boots(fixture.boots(false, false), fixture.moment);
@@ -135,7 +135,7 @@ TEST(BootClosing, WaitsForEachMemberToMeetALaterLife) {
   EXPECT_EQ(fixture.closing.boots_without_hints(), 0U);
   fixture.pull_from_both();
   fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed());
+  EXPECT_FALSE(fixture.may_close());
 }
 
 // What was admitted before the refusal may not have come to the hints yet.
@@ -195,7 +195,7 @@ TEST(BootClosing, ARoundHasToBeginAWhileAfterAllIsClear) {
   fixture.pass(seconds(3));
   fixture.pull_from_both();
   fixture.pass(seconds(6));
-  EXPECT_FALSE(fixture.closed());
+  EXPECT_FALSE(fixture.may_close());
 }
 
 TEST(BootClosing, ARoundThatHadBegunBeforeProvesNothing) {
@@ -205,14 +205,14 @@ TEST(BootClosing, ARoundThatHadBegunBeforeProvesNothing) {
   fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
   fixture.pull_from_both();
   fixture.pass(seconds(6));
-  EXPECT_FALSE(fixture.closed());
+  EXPECT_FALSE(fixture.may_close());
 
   fixture.pulled[kSecond] = fixture.moment.now;
   fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed()) << "n3 may hold what n2 doesn't";
+  EXPECT_FALSE(fixture.may_close()) << "n3 may hold what n2 doesn't";
   fixture.pulled[kThird] = fixture.moment.now;
   fixture.pass(seconds(1));
-  EXPECT_TRUE(fixture.closed());
+  EXPECT_TRUE(fixture.may_close());
 }
 
 TEST(BootClosing, AnotherLifeOrAnotherRingStartsOver) {
@@ -229,7 +229,7 @@ TEST(BootClosing, AnotherLifeOrAnotherRingStartsOver) {
   EXPECT_EQ(fixture.closing.boots_without_hints(), 0U);
   fixture.pull_from_both();
   fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed());
+  EXPECT_FALSE(fixture.may_close());
 
   all_clear(2);
   RingDescription next = fixture.ring.description();
@@ -238,38 +238,7 @@ TEST(BootClosing, AnotherLifeOrAnotherRingStartsOver) {
   fixture.environment.view.set_ring(later);
   fixture.pull_from_both();
   fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed()) << "rounds of the ring before";
-}
-
-TEST(BootClosing, ClosesNoLifeThatGoesOnNorOneForWhichNothingWaits) {
-  Fixture fixture;
-  fixture.blocking = {{fixture.store.store->actor(), {.records = 1}}, {{kThird, Boot{30}}, {.records = 1}}};
-  fixture.closing.set_boots(fixture.boots(true, false), fixture.moment);
-  fixture.pass(seconds(6));
-  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
-  fixture.pass(seconds(6));
-  fixture.pull_from_both();
-  fixture.pass(seconds(1));
-  EXPECT_TRUE(fixture.store.store->floors().closed().empty());
-}
-
-// What it writes may come here over another member, before anything is known of it.
-TEST(BootClosing, ClosesALifeThatNobodyHasToldOfOnlyOnceItsNodeIsHeardInAnother) {
-  Fixture fixture;
-  fixture.closing.set_boots(fixture.boots(true, false), fixture.moment);
-  fixture.pass(seconds(6));
-  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
-  fixture.pass(seconds(6));
-  fixture.pull_from_both();
-  fixture.pass(seconds(1));
-  const Actor untold{kSecond, Boot{22}};
-  fixture.blocking = {{untold, {.records = 1}}};
-  fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed(untold));
-
-  fixture.pull_from_both();
-  fixture.pass(seconds(1));
-  EXPECT_TRUE(fixture.closed(untold));
+  EXPECT_FALSE(fixture.may_close()) << "rounds of the ring before";
 }
 
 TEST(BootClosing, AnotherLifeOfAMemberVoidsWhatIsKnownOfAll) {
@@ -282,38 +251,7 @@ TEST(BootClosing, AnotherLifeOfAMemberVoidsWhatIsKnownOfAll) {
   EXPECT_EQ(fixture.closing.boots_without_hints(), 0U);
   fixture.pull_from_both();
   fixture.pass(seconds(1));
-  EXPECT_FALSE(fixture.closed());
-}
-
-// Floors are sent in every round.
-TEST(BootClosing, ClosesAllEndedLivesOnceManyAreListed) {
-  Fixture fixture;
-  fixture.blocking.clear();
-  Floor floor;
-  for (uint64_t boot = 1; boot <= BootClosing::kEndedLivesListed; ++boot)
-    floor.vector.raise({kThird, Boot{1000 + boot}}, 5);
-  floor.vector.raise({kThird, Boot{30}}, 5);
-  fixture.store.store->raise_floor(3, floor, {});
-  fixture.commit();
-  const auto close = [&] {
-    for (int minute = 0; minute < 3; ++minute) {
-      fixture.pull_from_both();
-      fixture.pass(minutes(1));
-    }
-    return fixture.store.store->floors().closed().size();
-  };
-  fixture.closing.set_boots(fixture.boots(true, false), fixture.moment);
-  fixture.pass(seconds(6));
-  fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
-  fixture.pass(seconds(6));
-  EXPECT_EQ(close(), 0U);
-
-  Floor one_more;
-  one_more.vector.raise({kThird, Boot{5000}}, 5);
-  fixture.store.store->raise_floor(4, one_more, {});
-  fixture.commit();
-  EXPECT_EQ(close(), BootClosing::kEndedLivesListed + 1);
-  EXPECT_FALSE(fixture.closed({kThird, Boot{30}}));
+  EXPECT_FALSE(fixture.may_close());
 }
 
 }  // namespace

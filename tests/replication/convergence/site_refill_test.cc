@@ -19,7 +19,7 @@ RingDescription one_and_three() {
   std::fill(description.owners.begin(), description.owners.end(), 0);
   for (size_t i = 1; i < description.members.size(); ++i) description.members[i].site = "us";
   description.other_sites = {{.number = kFirstSite + 1, .replicas = 3, .owners = second}};
-  add_sites_feature(description.features);
+  description.features.insert(kSitesFeature);
   return description;
 }
 

@@ -248,25 +248,19 @@ TEST_F(OrderedBucket, AGetTellsTheTokenOfItsGroup) {
   EXPECT_FALSE(cluster_.get(1, "ada/1").group_token.has_value());
 }
 
-TEST_F(OrderedBucket, AnExportNeedsTheFlag) {
-  const Status refused = reply_to(1, {.bucket = "mail", .exported = ExportRange{0, ~Token{0}}}).status;
-  EXPECT_EQ(refused.code(), StatusCode::kForbidden);
-  EXPECT_NE(refused.message().find("upgrade kvctl"), std::string::npos);
-}
-
 TEST_F(OrderedBucket, AnExportReadsOneGroupOrContinuesFromAKey) {
   const Keys keys = fill(10);
   ASSERT_EQ(write("bob/1"), Status());
   const Token ada = cluster_.place("ada", kStored).token;
   const Keys from_seventh(keys.begin() + 6, keys.end());
 
-  EXPECT_EQ(exported("ada/", {0, ~Token{0}, false, true}), keys);
+  EXPECT_EQ(exported("ada/", {0, ~Token{0}}), keys);
   EXPECT_EQ(asked_.size(), 2U * 3) << "three pages of one round each";
-  EXPECT_EQ(exported("", {0, ~Token{0}, false, true}).size(), keys.size() + 1);
-  EXPECT_EQ(exported("", {ada, ada, false, true, keys[6]}), from_seventh);
-  EXPECT_EQ(exported("ada/", {ada, ~Token{0}, false, true, keys[6]}), from_seventh);
-  EXPECT_EQ(exported("ada/", {ada + 1, ~Token{0}, false, true}), Keys());
-  EXPECT_EQ(exported("ada/", {0, ada - 1, false, true}), Keys());
+  EXPECT_EQ(exported("", {0, ~Token{0}}).size(), keys.size() + 1);
+  EXPECT_EQ(exported("", {ada, ada, false, keys[6]}), from_seventh);
+  EXPECT_EQ(exported("ada/", {ada, ~Token{0}, false, keys[6]}), from_seventh);
+  EXPECT_EQ(exported("ada/", {ada + 1, ~Token{0}}), Keys());
+  EXPECT_EQ(exported("ada/", {0, ada - 1}), Keys());
 }
 
 }  // namespace

@@ -69,16 +69,11 @@ TEST_F(CutKeeperTest, ReportsTheTimeOfItsReleaseWithAllHintsAndTheAgreedDigests)
   PinReply reply = confirmation();
   reply.hints[kC] = 2;
   confirm({kA, kB}, reply);
-  reply = confirmation();
-  reply.digests[0] = {3, 4};
-  reply.digests.erase(1);
-  confirm({kC}, reply);
+  confirm({kC}, confirmation());
 
   const Survey survey = get_body<CutReport>(answer().body).survey;
   EXPECT_EQ(survey.now_ms, 30U);
   EXPECT_EQ(survey.members.at(2).hints_for, 4U);
-  EXPECT_EQ(survey.digested_partitions.size(), 14U);
-  EXPECT_EQ(survey.digested_partitions.at(0), 2U);
 }
 
 // Clients learn of these hints only by adding up those of all members.

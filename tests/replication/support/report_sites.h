@@ -19,7 +19,7 @@ inline RingDescription ring_with_site_sizes(const std::vector<std::pair<std::str
   ring.open = true;
   ring.secret = std::string(32, 's');
   ring.buckets = {BucketDescription(), {.name = "carts", .is_local = true}};
-  add_sites_feature(ring.features);
+  ring.features.insert(kSitesFeature);
   std::vector<SiteTable> tables;
   for (const auto& [site, nodes] : sizes) {
     SiteTable table{static_cast<SiteNumber>(tables.size() + 1), nodes, {}};

@@ -23,7 +23,7 @@ inline RingDescription ring_in_sites(const std::vector<std::string>& names) {
   RingDescription ring = ring_of_one();
   ring.members = {site_member(names.front())};
   ring.owners.assign(64, 0);
-  add_sites_feature(ring.features);
+  ring.features.insert(kSitesFeature);
   for (const std::string& name : names) ring = stepped(*joined(site_member(name))(ring));
   return *opened()(ring);
 }

@@ -58,11 +58,11 @@ TEST(Labels, AnotherSiteNeedsALeaveAndAnotherHostAPlan) {
 TEST(Labels, TheFirstSiteAndTheOwnNameAreNoLabels) {
   Member member{.name = "n1"};
   set_site_and_host(member, "default", "n1");
-  EXPECT_FALSE(is_labelled(member));
+  EXPECT_EQ(member.site + "/" + member.host, "default/");
   set_site_and_host(member, "", "big");
-  EXPECT_TRUE(is_labelled(member));
+  EXPECT_EQ(member.site + "/" + member.host, "default/big");
   set_site_and_host(member, "eu", "");
-  EXPECT_TRUE(is_labelled(member));
+  EXPECT_EQ(member.site + "/" + member.host, "eu/");
 }
 
 TEST(Labels, AReplacementHasTheMembersSiteAndHostOrGivesNone) {

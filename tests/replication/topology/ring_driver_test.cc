@@ -119,7 +119,7 @@ TEST_F(RingDriverTest, RemovesNoLeaverWhileVotesAreGathered) {
   description_.members[4].status = MemberStatus::kLeaving;
   description_.members[7].voter = description_.members[8].voter = false;
   for (uint64_t node = 1; node <= 8; ++node) states_[NodeId{node}] = {.node = NodeId{node}, .epoch = 7};
-  RingDriver driver([](const Member&) { return true; });
+  RingDriver driver;
 
   EXPECT_EQ(step(driver, {}, NodeId{1}, kStart, /*anew=*/true), "") << "n9 has not been heard from yet";
   states_[NodeId{9}] = {.node = NodeId{9}, .epoch = 7};

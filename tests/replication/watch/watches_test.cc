@@ -8,7 +8,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/ring/features.h"
 #include "replication/watch/subscribers.h"
 
 namespace ringkv {
@@ -26,7 +25,6 @@ class WatchesOfOneNode : public testing::Test {
     ring.members = {{.node = kSelf, .name = "n1"}};
     ring.owners = {0};
     ring.buckets = {{.name = ""}, {.name = "log", .separator = '/'}};
-    ring.features = {kWatchFeature};
     return ring;
   }
 

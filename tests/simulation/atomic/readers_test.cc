@@ -63,10 +63,8 @@ class AtomicIntents : public AtomicRing {
         submit('5', ClientScan{.bucket = "bank", .prefix = "g/"}),
         submit('1', ClientScan{.bucket = "bank", .prefix = "g/", .limit = 1, .reverse = true}),
         submit('5', ClientScan{.bucket = "plain"})};
-    const Call exported =
-        submit('5', ClientScan{.bucket = "bank",
-                               .values = true,
-                               .exported = ExportRange{.last_token = UINT64_MAX, .allow_ordered = true}});
+    const Call exported = submit(
+        '5', ClientScan{.bucket = "bank", .values = true, .exported = ExportRange{.last_token = UINT64_MAX}});
     std::string text;
     for (const Call& scan : scans) text += keys_in(scan) + "| ";
     const Result<ExportPage> page = decode_export_page(body_of<EncodedExport>(exported).bytes);

@@ -165,20 +165,6 @@ TEST_F(MomentBackups, AreNotDegradedByASpareHint) {
   EXPECT_EQ(copy.value_of("", "k"), "v");
 }
 
-// The transfer comes while the owners open their pins. The clients of release 0.5.0 rely on these digests.
-TEST_F(MomentBackups, RecordTheDigestsOfThePins) {
-  const std::string at_first = take_cut().survey.digests;
-  pass(backup::kCutTryPause);
-  for (const char name : all()) at(name).delay_disk(Lane::kRead, kSecond);
-  const Call cut = begin_cut();
-  for (const char name : all()) at(name).delay_disk(Lane::kRead, Duration());
-  EXPECT_EQ(write(transfer()), Status());
-  EXPECT_FALSE(cut->has_value());
-
-  EXPECT_EQ(cut_of(cut).survey.digests, at_first);
-  EXPECT_NE(take_next_cut().survey.digests, at_first);
-}
-
 TEST_F(MomentBackups, HaveNoMomentIfTheyReadTwoCuts) {
   SimulatedBackup copy = back_up_half(take_cut());
   EXPECT_EQ(write(transfer()), Status());

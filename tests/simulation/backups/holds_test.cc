@@ -149,16 +149,6 @@ TEST_F(MomentHolds, DoNotWaitForADeadMember) {
   EXPECT_FALSE(backup::wants_another_cut(copy.cut(), 1));
 }
 
-TEST_F(MomentHolds, AreNotSentWhileAMemberLacksTheFeature) {
-  Features older = supported_features();
-  older.erase(std::string(kCutsFeature));
-  at('4').install(older);
-  restart('4');
-
-  EXPECT_EQ(reply_to(begin_cut()).status.reason(), StatusReason::kCutsUnsupported);
-  EXPECT_EQ(at('1').figures().at("cuts.holds"), 0);
-}
-
 class MomentPins : public MomentRing {};
 
 TEST_F(MomentPins, LastAsLongAsTheirLease) {

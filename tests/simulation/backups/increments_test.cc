@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/simulation/backups/moment_ring.h"
+#include "tools/simulation/consistent/backups/pinned_state.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -19,8 +20,10 @@ class Increments : public MomentRing {
   SimulatedBackup add_to(const SimulatedBackup& parent, char keeper = '5') {
     pass(backup::kCutTryPause);
     const CutReport cut = take_cut(keeper);
+    const std::set<Partition> agreed = pinned_state(nodes(), cut).agreed;
+    EXPECT_FALSE(agreed.empty());
     SimulatedBackup increment = back_up(cut, &parent);
-    EXPECT_EQ(increment.difference_from(back_up(cut)), std::nullopt);
+    EXPECT_EQ(increment.difference_from(back_up(cut), agreed), std::nullopt);
     return increment;
   }
 };
@@ -117,16 +120,6 @@ TEST_F(Increments, LackADroppedBucketThatIsNotErasedYet) {
   for (const char name : all()) at(name).delay_disk(Lane::kRead, Duration());
 
   EXPECT_EQ(text_in(back_up(cut_of(cut), &parent)), "");
-}
-
-TEST_F(Increments, AreRefusedWhileAMemberLacksTheFeature) {
-  Features older = supported_features();
-  older.erase(std::string(kFingerprintsFeature));
-  at('1').install(older);
-  restart('1');
-  SimulatedBackup copy(take_cut(), {});
-
-  EXPECT_EQ(copy_rest(*this, '4', copy).code(), StatusCode::kForbidden);
 }
 
 TEST_F(Increments, AreRefusedByACoordinatorWithAnOlderRing) {

@@ -8,6 +8,7 @@
 #include <array>
 #include <string>
 
+#include "client/api/calls/reply_result.h"
 #include "tests/simulation/atomic/atomic_ring.h"
 #include "tools/simulation/consistent/backups/simulated_backup.h"
 
@@ -42,7 +43,7 @@ class MomentRing : public AtomicRing {
     return call;
   }
   CutReport cut_of(const Call& call) {
-    const Result<CutReport> report = backup::cut_report_from(reply_to(call));
+    const Result<CutReport> report = result_from<CutReport>(reply_to(call));
     EXPECT_EQ(report.status(), Status());
     return report.ok() ? *report : CutReport();
   }

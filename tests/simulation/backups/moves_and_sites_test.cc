@@ -1,6 +1,7 @@
 // Cuts of a key that only the fewest owners have, while it moves or lies in several sites.
 #include <gtest/gtest.h>
 
+#include "client/api/calls/reply_result.h"
 #include "tests/simulation/backups/moment_ring.h"
 #include "tests/simulation/consistent/scripted_ring.h"
 #include "tests/simulation/sites/scripted_sites.h"
@@ -10,7 +11,7 @@ namespace {
 
 std::string backed_up_at(ScriptedNodes& ring, char keeper) {
   ring.pass(backup::kCutTryPause);
-  const Result<CutReport> cut = backup::cut_report_from(ring.ask_at(keeper, ClientCut()));
+  const Result<CutReport> cut = result_from<CutReport>(ring.ask_at(keeper, ClientCut()));
   if (!cut.ok()) return "no cut";
   SimulatedBackup copy(*cut, {ring.bucket()});
   EXPECT_EQ(copy_rest(ring, keeper, copy), Status());

@@ -25,7 +25,7 @@ class TwoSitesStory : public testing::Test {
                               .site = id <= 3 || id == 7 ? "eu" : "us"});
     }
     set_site_tables(ring, {{1, 3, {0, 1, 2, 0, 1, 2, 0, 1}}, {2, 3, {3, 4, 5, 3, 4, 5, 3, 4}}});
-    add_sites_feature(ring.features);
+    ring.features.insert(kSitesFeature);
     ring.buckets = {BucketDescription()};
     ring.secret = std::string(32, 's');
     rings_.note(Ring(ring), history_.mark(), Time());

@@ -105,20 +105,6 @@ TEST(ManyJoiners, JoinAClusterWithDataInOneChange) {
   EXPECT_EQ(std::get<GetResult>(ring.operate(16, ClientGet{.key = "k"}).body).values.size(), 1U);
 }
 
-TEST(ManyJoiners, OfAnOlderReleaseGetTheirVotesOneByOne) {
-  JoiningRing ring(13);
-  Features older = supported_features();
-  older.erase(kVoteBatchesFeature);
-  for (const uint32_t number : {11, 12, 13}) ring.node(number).install(older);
-  ring.start(1, kFirstMembers);
-  ASSERT_TRUE(ring.forms(kFirstMembers));
-
-  ring.start(kFirstMembers + 1, 13);
-
-  ASSERT_TRUE(ring.forms(13));
-  EXPECT_EQ(ring.ring_at(1).epoch, kFirstMembers + 2 + 3);
-}
-
 TEST(ManyJoiners, ThatNeverComeUpAreNamedAndCanBeRemoved) {
   constexpr uint32_t kMachines = 2 * kFirstMembers + 2;
   JoiningRing ring(kMachines);

@@ -1,4 +1,4 @@
-// An ordered bucket from its creation to its drop, with absent nodes, a changing ring and an older release.
+// An ordered bucket from its creation to its drop, with absent nodes and a changing ring.
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -91,25 +91,10 @@ TEST(OrderedBuckets, AreErasedByADropAndComeBackWithAnotherSeparator) {
   EXPECT_TRUE(ring.pass_until_all([&](uint32_t number) { return ring.keys_at(number) == 1; }));
 }
 
-TEST(OrderedBuckets, AreRefusedWhileAMemberRunsAnOlderRelease) {
+TEST(OrderedBuckets, ReachClientsAsSeparatorsBesideAPlainRing) {
   MailRing ring(RetiringRing::Options{});
-  Features older = supported_features();
-  older.erase(kOrderedBucketsFeature);
-  ring.node(3).install(older);
-  ring.restart(3);
-  ring.settle();
-
-  EXPECT_EQ(ring.create_mail(), forbidden("the feature ordered-buckets needs a newer release on n3"));
-  EXPECT_EQ(ring.ring_at(1).description().find_bucket("mail"), nullptr);
-
-  ring.node(3).install(supported_features());
-  ring.restart(3);
-  ring.settle();
   EXPECT_EQ(ring.create_mail("//").code(), StatusCode::kInvalidArgument);
-  EXPECT_FALSE(ring.ring_at(1).description().features.contains(kOrderedBucketsFeature))
-      << "a mistake must not prevent a downgrade";
   ASSERT_EQ(ring.create_mail(), Status());
-  EXPECT_TRUE(ring.ring_at(3).description().features.contains(kOrderedBucketsFeature));
 
   const RoutingTable table = get_body<RoutingTable>(ring.ask_at(3, ClientRouting{}).body);
   EXPECT_EQ(table.description[0], 1) << "released clients must be able to read it";

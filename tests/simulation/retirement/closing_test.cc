@@ -32,10 +32,7 @@ TEST(RunningBoots, KeepTheirWritesAfterABatchIsClosed) {
 // boot that makes a batch due.
 class LostTail : public testing::Test {
  protected:
-  void SetUp() override {
-    ring_.record_feature();
-    choose_key();
-  }
+  void SetUp() override { choose_key(); }
 
   void age_and_write_v1() {
     ring_.age(writer_, RetiringRing::kBootsDue - 1);
@@ -158,7 +155,6 @@ TEST_F(LostTail, DoesNotEraseTheEarlierValueWhenItArrivesAfterTheClosing) {
 // it any more, and without hints only its former partitions tell that it holds something.
 TEST(FormerOwner, KeepsTheWritesThatOnlyItHoldsUntilTheOwnersHaveThem) {
   RetiringRing ring({.members = 5, .hints = false});
-  ring.record_feature();
   ring.age(5, RetiringRing::kBootsDue - 1);
   const Actor boot = ring.store_at(5).actor();
   ring.settle();

@@ -26,9 +26,10 @@ TEST(RetiredValues, SurviveALeave) {
   EXPECT_EQ(ring.lost_keys(2), Values());
 }
 
-TEST(RetiredValues, SurviveALeaveAmongOlderReleases) {
-  RetiringRing ring({.members = 4, .features = RetiringRing::older_release()});
-  ASSERT_TRUE(ring.closes_without_mark(ring.age(1)));
+TEST(ValuesOfClosedBoots, SurviveALeave) {
+  RetiringRing ring({.members = 4});
+  ring.age(1);
+  ring.close_one_by_one();
 
   ASSERT_NO_FATAL_FAILURE(let_n4_leave(ring));
 
@@ -51,26 +52,8 @@ TEST(RetiredValues, ReachAJoinerWithTheListAndSurviveTheNextBatch) {
   EXPECT_EQ(ring.lost_keys(1), Values());
 }
 
-// A commit names the epoch of its draft, so a new epoch would refuse it.
-TEST(DraftedPlan, DelaysTheFeatureUntilItIsCarriedOut) {
-  RetiringRing ring({.members = 4});
-  ring.put(1, "first", "v");  // The first write opens the ring, which takes an epoch.
-  ASSERT_EQ(ring.draft(PlanWeight{"n2", 2}), Status());
-  const uint64_t epoch = ring.ring_at(1).epoch();
-
-  const Actor last = ring.age(1);
-  EXPECT_TRUE(ring.closes_without_mark(last));
-  ring.settle();
-
-  EXPECT_FALSE(ring.has_feature(1));
-  ASSERT_EQ(ring.commit(epoch), Status());
-  EXPECT_TRUE(ring.retires(last));
-  EXPECT_EQ(ring.lost_keys(1), Values());
-}
-
 TEST(DraftedPlan, CanBeCommittedAfterABatch) {
   RetiringRing ring({});
-  ring.record_feature();
   ring.put(1, "first", "v");  // The first write opens the ring, which takes an epoch.
   ASSERT_EQ(ring.draft(PlanWeight{"n2", 2}), Status());
   const uint64_t epoch = ring.ring_at(1).epoch();

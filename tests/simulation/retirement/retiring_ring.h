@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "tests/simulation/support/small_ring.h"
 
@@ -31,7 +30,6 @@ class RetiringRing : public SmallRing {
   struct Options {
     uint32_t members = 3;
     uint32_t spares = 0;  // further machines, which are not started
-    Features features = supported_features();
     bool hints = true;
     Duration round_interval = std::chrono::seconds(2);
   };
@@ -44,25 +42,15 @@ class RetiringRing : public SmallRing {
                     if (!options.hints) settings.hint_budget_bytes = 0;
                   }),
         machines_(options.members + options.spares) {
-    for (uint32_t number = 1; number <= machines_; ++number) node(number).install(options.features);
     for (uint32_t number = 1; number <= options.members; ++number) node(number).start();
     CHECK(comes_to_rest(options.members));
     pass(std::chrono::seconds(3));
-  }
-
-  static Features older_release() {
-    Features features = supported_features();
-    features.erase(kRetiredBootsFeature);
-    return features;
   }
 
   // ---- What a serving node holds
 
   const RecordStore& store_at(uint32_t number) { return life_at(number).store(); }
   const Ring& ring_at(uint32_t number) { return life_at(number).ring(); }
-  bool has_feature(uint32_t number) {
-    return ring_at(number).description().features.contains(kRetiredBootsFeature);
-  }
   std::vector<uint32_t> serving() {
     std::vector<uint32_t> numbers;
     for (uint32_t number = 1; number <= machines_; ++number) {
@@ -112,10 +100,6 @@ class RetiringRing : public SmallRing {
         },
         patience);
   }
-  // Waits until every node has closed the boot in the way of the older releases.
-  bool closes_without_mark(const Actor& boot) {
-    return pass_until_all([&](uint32_t number) { return store_at(number).floors().is_closed(boot); });
-  }
   void settle() { pass(std::chrono::seconds(10)); }
 
   // ---- Requests
@@ -152,11 +136,6 @@ class RetiringRing : public SmallRing {
   Status carry_out(const PlanStep& step) {
     const Status drafted = draft(step);
     return drafted.ok() ? commit(ring_at(1).epoch()) : drafted;
-  }
-  // Afterwards the first batch needs no new epoch.
-  void record_feature() {
-    node(1).use_feature(kRetiredBootsFeature, [](const Status&) {});
-    CHECK(pass_until_all([this](uint32_t number) { return has_feature(number); }));
   }
 
   // ---- Faults
@@ -195,6 +174,25 @@ class RetiringRing : public SmallRing {
       restart(number);
     }
     return ended;
+  }
+  // Closes the ended boots of n1 at all members, as releases up to 0.7.0 did without the list of retired
+  // boots. Call it right after age(1), before a batch is closed. It restarts the members.
+  void close_one_by_one() {
+    pass(std::chrono::seconds(3));
+    std::vector<Actor> ended;
+    for (const VersionVector::Entry& entry : store_at(1).own_lives().vector.entries()) {
+      if (entry.actor != store_at(1).actor()) ended.push_back(entry.actor);
+    }
+    for (const uint32_t number : serving()) {
+      CHECK(store_at(number).retired().size() == 0);
+      auto& store = const_cast<RecordStore&>(store_at(number));
+      store.close_lives(ended);
+      const Actor before = store.actor();
+      node(number).stop();
+      CHECK(pass_until([&] { return !node(number).running(); }));
+      start(number);
+      CHECK(store_at(number).actor() != before && store_at(number).floors().is_closed(ended.front()));
+    }
   }
 
  private:

@@ -90,7 +90,6 @@ TEST(SlowDisks, AreAllUsedIfNoneIsBetter) {
             "very slow; check those disks.");
 }
 
-// A member of an older release never confirms the handover either.
 TEST(PlannedRestart, ServesItsOwnClientsWhileAMemberDoesNotConfirm) {
   MixedLoad load(3);
   load.node(3).freeze(seconds(1));

@@ -102,7 +102,6 @@ class CutOffSites : public testing::Test {
   DistantRing ring_{kNodes, &adjust};
 };
 
-// These are also the cluster's first update and its first watch, whose features no majority could record now.
 TEST_F(CutOffSites, ServeLocalRequestsAlsoAfterARestart) {
   cut();
   for (const uint32_t first : {1U, 4U}) {

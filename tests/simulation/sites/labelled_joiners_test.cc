@@ -17,16 +17,6 @@ class LabelledJoiner : public testing::Test {
     for (const uint32_t number : {1U, 2U}) ring_.node(number).start();
     ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(1, 2) && ring_.knows(2, 2); }));
   }
-  static Features without_sites() {
-    Features features = supported_features();
-    features.erase(kSitesFeature);
-    return features;
-  }
-  Status failure_of_n3() {
-    ring_.node(3).start();
-    EXPECT_TRUE(ring_.pass_until([this] { return !ring_.node(3).start_failure().ok(); }));
-    return ring_.node(3).start_failure();
-  }
   const RingDescription& description() { return ring_.node(1).life()->ring().description(); }
 
   SmallRing ring_{3, nullptr, [](SimulatedNode::Settings& settings) {
@@ -41,22 +31,6 @@ TEST_F(LabelledJoiner, MakesTheRingRecordTheFeature) {
   ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(1, 3); }));
   EXPECT_TRUE(description().features.contains(kSitesFeature));
   EXPECT_EQ(description().find_member("n3")->host, "big");
-}
-
-TEST_F(LabelledJoiner, IsNotAdmittedByMembersThatWouldIgnoreItsLabel) {
-  for (const uint32_t number : {1U, 2U}) ring_.node(number).install(without_sites());
-  start_unlabelled_nodes();
-  const Status failure = failure_of_n3();
-  EXPECT_NE(failure.message().find("lacks the feature sites"), std::string::npos) << failure.message();
-  EXPECT_EQ(description().members.size(), 2U);
-}
-
-TEST_F(LabelledJoiner, IsToldWhichMemberIsTooOld) {
-  ring_.node(1).install(without_sites());
-  start_unlabelled_nodes();
-  const Status failure = failure_of_n3();
-  EXPECT_NE(failure.message().find("needs a newer release on n1"), std::string::npos) << failure.message();
-  EXPECT_FALSE(description().features.contains(kSitesFeature));
 }
 
 TEST(NodeOfAnotherSite, CountsAsFarUntilItIsMeasured) {

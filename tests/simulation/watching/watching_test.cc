@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/ring/features.h"
 #include "tests/simulation/distance/distant_ring.h"
 
 namespace ringkv::simulation {
@@ -52,12 +51,6 @@ class WatchedRing : public DistantRing {
   ClientWatch next_change(const std::string& key, uint64_t wait_ms = kLongWaitMs) {
     return {"", key, result_of_watch(ask_at(1, ClientWatch{.key = key}).reply).after, wait_ms};
   }
-  void record_feature() {
-    ask_at(1, next_change("first", 500));
-    pass(seconds(3));
-    EXPECT_TRUE(has_feature());
-  }
-  bool has_feature() { return node(1).life()->ring().description().features.contains(kWatchFeature); }
   void put(const std::string& key, const std::string& value, const std::string& bucket = "") {
     ask_at(1, ClientPut{.bucket = bucket, .key = key, .change = PutValue{value}});
   }
@@ -68,7 +61,6 @@ class WatchedRing : public DistantRing {
 
 TEST(Watching, HearsOfPutsDeletesAndExpiryAtEveryNode) {
   WatchedRing ring(4);
-  ring.record_feature();
   for (uint32_t node = 1; node <= 4; ++node) {
     ClientWatch watch = ring.next_change("k");
     const auto after = [&](const std::optional<ClientPut>& write) {
@@ -92,7 +84,6 @@ TEST(Watching, HearsOfPutsDeletesAndExpiryAtEveryNode) {
 // The watching node is far from all owners. One put is made in each phase of its subscription.
 TEST(Watching, MissesNoPutWhileItSubscribes) {
   WatchedRing ring(4);
-  ring.record_feature();
   for (uint32_t near = 1; near <= 3; ++near) ring.set_round_trip(near, 4, milliseconds(200));
   ring.settle();
   int number = 0;
@@ -125,7 +116,6 @@ TEST(Watching, NeverGoesBackInTimeAtAnotherNode) {
 
 TEST(Watching, SharesOneSubscriptionAndItsReads) {
   WatchedRing ring(3);
-  ring.record_feature();
   const ClientWatch watch = ring.next_change("k");
   std::vector<PendingWait> waits(200);
   for (PendingWait& wait : waits) wait = begin_wait(ring.client(2), watch);
@@ -143,7 +133,6 @@ TEST(Watching, SharesOneSubscriptionAndItsReads) {
 
 TEST(Watching, OutlastsItsLeaseAndTheRestartOfAllOwners) {
   WatchedRing ring(4);
-  ring.record_feature();
   const std::vector<uint32_t> owners = ring.owners_of("", "k");
   const uint32_t outsider = 1 + 2 + 3 + 4 - owners.at(0) - owners.at(1) - owners.at(2);
   const PendingWait wait = begin_wait(ring.client(outsider), ring.next_change("k", 600'000));
@@ -166,7 +155,6 @@ TEST(Watching, IsResumedAtAnotherNodeByItsClient) {
   using Fault = void (SimulatedNode::*)();
   for (const Fault fault : {&SimulatedNode::kill, &SimulatedNode::stop, &SimulatedNode::cut_power}) {
     WatchedRing ring(3);
-    ring.record_feature();
     const std::vector<uint32_t> owners = ring.owners_of("", "k");
     SimulatedClient client(
         ring.world(), ring.network(),
@@ -229,28 +217,6 @@ TEST(Watching, EndsWhenItsBucketIsDropped) {
 
   const Status status = answer_to(ring, wait).status;
   EXPECT_EQ(status.reason(), StatusReason::kNoSuchBucket) << status.to_string();
-}
-
-TEST(Watching, IsRefusedUntilEveryMemberHasTheFeature) {
-  WatchedRing ring(3);
-  const auto restart_n3_with = [&ring](const Features& features) {
-    ring.node(3).kill();
-    ring.node(3).install(features);
-    ring.node(3).start();
-    ring.pass(seconds(5));
-  };
-  Features older = supported_features();
-  older.erase(kWatchFeature);
-  restart_n3_with(older);
-
-  EXPECT_EQ(ring.ask(ring.client(1), ring.next_change("k")).status,
-            forbidden("the cluster can't wait for changes: the feature watch needs a newer release on n3"));
-  EXPECT_EQ(ring.sum_of("watch.subscriptions"), 0);
-
-  restart_n3_with(supported_features());
-  EXPECT_FALSE(ring.ask(ring.client(1), ClientWatch{"none", "k", std::string(32, '0'), 500}).status.ok());
-  EXPECT_FALSE(ring.has_feature()) << "a mistake must not prevent a downgrade";
-  ring.record_feature();
 }
 
 }  // namespace

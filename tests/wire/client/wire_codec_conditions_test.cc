@@ -1,11 +1,10 @@
-// What consistent buckets add to the client protocol, and what a release without them makes of it.
+// What consistent buckets add to the client protocol.
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
 #include "base/requests/admin_requests.h"
-#include "tests/wire/support/request_fields.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 
@@ -44,7 +43,7 @@ class ConditionalWire : public testing::Test {
   std::string bytes_;
 };
 
-TEST_F(ConditionalWire, AConditionalWriteIsNoWriteToOlderReleases) {
+TEST_F(ConditionalWire, EveryKindOfWriteKeepsItsCondition) {
   const std::vector<WriteChange> changes = {PutValue{"v"}, Delete(), EncodedUpdate{"u"}, EncodedImport{"i"}};
   for (const WriteChange& change : changes) {
     for (const uint64_t revision : {0, 7}) {
@@ -57,31 +56,30 @@ TEST_F(ConditionalWire, AConditionalWriteIsNoWriteToOlderReleases) {
       EXPECT_FALSE(request.has_put() || request.has_update() || request.has_import_put());
     }
     EXPECT_FALSE(sent(ClientPut{.key = "k", .change = change}).if_revision.has_value());
-    EXPECT_FALSE(parsed<wire::ClientRequest>().has_routing());
   }
 }
 
 TEST_F(ConditionalWire, AConditionWithoutAWriteIsRefused) {
   wire::ClientRequest request;
-  request.mutable_routing();
   request.mutable_conditional_write()->set_if_revision(7);
 
   EXPECT_EQ(codec_.decode_client_request(frame_of(FrameType::kClientRequest, request)).status().code(),
             StatusCode::kInvalidArgument);
 }
 
-TEST_F(ConditionalWire, TheWelcomeOfAnOlderReleaseTakesNoConditions) {
+TEST_F(ConditionalWire, TheWelcomeHasTheFlagsThatClientsOfRelease070Demand) {
   codec_.encode(Welcome{}, 1, bytes_);
-  EXPECT_TRUE(codec_.decode_welcome(frame())->takes_conditions);
-  EXPECT_FALSE(codec_.decode_welcome(frame_of(FrameType::kWelcome, wire::Welcome()))->takes_conditions);
+  const auto welcome = parsed<wire::Welcome>();
+  EXPECT_TRUE(welcome.takes_conditions() && welcome.takes_atomic() && welcome.takes_runs());
 }
 
-TEST_F(ConditionalWire, OlderReleasesTakeTheCreationForARequestOfRoutes) {
-  EXPECT_EQ(sent(ClientCreateBucket{{.name = "b", .conflict = "consistent"}}).bucket.conflict, "consistent");
-  EXPECT_EQ(fields_up_to(kLastFieldOf020, frame()), kOnlyRouting);
+TEST_F(ConditionalWire, AnExportHasTheFlagsThatNodesOfRelease070Demand) {
+  sent(ClientScan{.exported = ExportRange{}});
+  const wire::ExportRange range = parsed<wire::ClientRequest>().scan().exported();
+  EXPECT_TRUE(range.allow_ordered() && range.knows_consistent_buckets());
 }
 
-TEST_F(ConditionalWire, AFalseConditionIsAnInvalidArgumentToOlderReleases) {
+TEST_F(ConditionalWire, AFalseConditionIsAnInvalidArgumentToRelease070) {
   const Status got = answered({.status = condition_failed("it has another revision", 12)}).status;
 
   EXPECT_EQ(got.to_string(), "CONDITION_FAILED: it has another revision");

@@ -1,11 +1,10 @@
-// Tests the fields that sites add to the client protocol, and how a release without them reads those.
+// Tests the fields that sites add to the client protocol.
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
 #include "base/requests/admin_requests.h"
-#include "tests/wire/support/request_fields.h"
 #include "wire/client/wire_codec.h"
 
 namespace ringkv {
@@ -30,8 +29,6 @@ class SitesWire : public testing::Test {
   Body reported(const Body& body) {
     return get_body<Body>(answered({.body = body}).body);
   }
-  // Of the kinds that release 0.2.0 knows, the last request has `routing` and no other.
-  bool is_routing_to_older_releases() const { return fields_up_to(kLastFieldOf020, frame()) == kOnlyRouting; }
 
   WireCodec codec_;
   std::string bytes_;
@@ -58,41 +55,29 @@ TEST_F(SitesWire, ARequestWithoutAScopeHasOnlyItsOldFields) {
   EXPECT_EQ(frame().message, "\x12\x03\x12\x01k");
 }
 
-TEST_F(SitesWire, OlderReleasesMakeNoLocalBucketWithoutItsSizeLimit) {
-  const auto is_routing_to_release_0_3 = [this] {
-    return fields_up_to(kLastFieldOf030, frame()) == kOnlyRouting;
-  };
+TEST_F(SitesWire, ALocalBucketKeepsItsSizeLimit) {
   EXPECT_EQ(sent(ClientCreateBucket{{.name = "b", .scope = Scope::kLocal, .max_bytes = 7}}).bucket.max_bytes,
             7U);
-  EXPECT_TRUE(is_routing_to_release_0_3());
   EXPECT_EQ(sent(ClientChangeBucket{"b", {.scope = Scope::kLocal, .max_bytes = 7}}).change.max_bytes, 7U);
-  EXPECT_TRUE(is_routing_to_release_0_3());
 }
 
-TEST_F(SitesWire, OlderReleasesMakeNoGlobalBucketForALocalOne) {
+TEST_F(SitesWire, ABucketKeepsItsScope) {
   EXPECT_EQ(sent(ClientCreateBucket{{.name = "b", .scope = Scope::kLocal}}).bucket.scope, Scope::kLocal);
-  EXPECT_TRUE(is_routing_to_older_releases());
   EXPECT_EQ(sent(ClientChangeBucket{"b", {.r = 1, .scope = Scope::kLocal}}).change.scope, Scope::kLocal);
-  EXPECT_TRUE(is_routing_to_older_releases());
   EXPECT_EQ(sent(ClientChangeBucket{"b", {.scope = Scope::kGlobal}}).change.scope, Scope::kGlobal);
-  EXPECT_FALSE(is_routing_to_older_releases());
   EXPECT_FALSE(sent(ClientChangeBucket{"b", {.r = 1}}).change.scope.has_value());
 }
 
-TEST_F(SitesWire, OlderReleasesTakeNoStepOfAPlanThatNamesASiteOrHost) {
+TEST_F(SitesWire, APlanKeepsItsSitesAndHosts) {
   for (const PlanStep& step : std::vector<PlanStep>{PlanReplicas{3, "us"}, PlanHost{"n1", "big"}}) {
     const std::vector<PlanStep> steps = {PlanJoin{"n4"}, step};
     EXPECT_TRUE(sent(ClientPlan{steps}).steps == steps);
-    EXPECT_TRUE(is_routing_to_older_releases());
   }
-  sent(ClientPlan{{PlanReplicas{3}}});
-  EXPECT_FALSE(is_routing_to_older_releases());
 }
 
 TEST_F(SitesWire, ARenameAndARoutingRequestKeepTheirNames) {
   const ClientRenameSite rename = sent(ClientRenameSite{"default", "eu"});
   EXPECT_EQ(rename.name + " " + rename.new_name, "default eu");
-  EXPECT_TRUE(is_routing_to_older_releases());
   EXPECT_EQ(sent(ClientRouting{7}).site, 7U);
   EXPECT_EQ(sent(ClientRouting{.site_name = "us"}).site_name, "us");
 }

@@ -45,37 +45,6 @@ TEST(WireCodec, EveryRequestComesBack) {
   EXPECT_EQ(kinds.size(), kBodyKinds<ClientRequest::Body>) << "a request without a sample";
 }
 
-TEST(WireCodec, ANewerKindWinsOverTheOlderOneThatItComesWith) {
-  const std::vector<ClientRequest> newer = {{ClientPut{.key = "k", .change = Delete(), .if_revision = 1}},
-                                            {ClientScan{.reverse = true}},
-                                            {ClientScan{.index = {"i"}}},
-                                            {ClientWatch{}},
-                                            {ClientWaitingScan{}},
-                                            {ClientWaitingScan{.watches_group = true}},
-                                            {ClientCancelWait{1}},
-                                            {ClientCreateBucket{{.separator = "/"}}},
-                                            {ClientCreateBucket{{.max_bytes = 1}}},
-                                            {ClientCreateBucket{{.indexes = {{"i", {"a"}}}}}},
-                                            {ClientChangeBucket{"b", {.scope = Scope::kLocal}}},
-                                            {ClientChangeBucket{"b", {.max_bytes = 1}}},
-                                            {ClientChangeBucket{"b", {.indexes = {{"i", {}}}}}},
-                                            {ClientPlan{{PlanHost{"n1", "h"}}}},
-                                            {ClientRenameSite{}},
-                                            {ClientCut{}},
-                                            {ClientSurvey{}},
-                                            {ClientHotKeys{}},
-                                            {ClientSlowRequests{}},
-                                            {ClientHistory{}},
-                                            {ClientCompact{}}};
-  WireCodec codec;
-  for (size_t i = 0; i < newer.size(); ++i) {
-    std::string bytes;
-    ASSERT_TRUE(codec.encode(newer[i], 1, 1, bytes).ok());
-    EXPECT_EQ(body_index(codec.decode_client_request(only_frame(bytes))->body), body_index(newer[i].body))
-        << i;
-  }
-}
-
 TEST(WireCodec, EveryFieldOfAPutComesBack) {
   WireCodec codec;
   const ClientRequest request = sample_requests()[0];

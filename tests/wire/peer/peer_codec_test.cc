@@ -308,11 +308,10 @@ TEST(PeerCodec, TheMessagesOfACutKeepTheirFields) {
 }
 
 TEST(PeerCodec, AForwardedExportMayBeLargerThanAFrame) {
-  const EncodedExport sent{"a" + std::string(kFrameBytesMax, 'v') + "z", 9, {3}};
+  const EncodedExport sent{"a" + std::string(kFrameBytesMax, 'v') + "z", 9};
   const auto got = std::get<EncodedExport>(sent_through(ForwardedReply{8, {{}, sent}}).reply.body);
   EXPECT_TRUE(got.bytes == sent.bytes);
   EXPECT_EQ(got.cut, 9U);
-  EXPECT_EQ(got.partitions_with_intents, sent.partitions_with_intents);
 }
 
 TEST(PeerCodec, AForwardedReplyOfSeveralFramesBecomesTooLarge) {

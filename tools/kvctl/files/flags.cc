@@ -139,8 +139,7 @@ void add_load(CommandLine& line) {
       "Import keys and values from JSON, CSV, TSV or Redis\n"
       "It reads JSON lines such as {\"key\": …, \"value\": …} or those of kvctl dump, JSON arrays, the "
       "exports of Consul and etcd, and tables as spreadsheets save them. The file may be compressed with "
-      "gzip. A bad row is named, the other rows are loaded, and the exit code is 2. Loading a hash, a set "
-      "or an expiry time prevents a downgrade to release 0.1.0.\n"
+      "gzip. A bad row is named, the other rows are loaded, and the exit code is 2.\n"
       "With redis://[USER@]HOST[:PORT][/DB], or rediss:// for TLS, it copies the strings, hashes and sets of "
       "a running Redis, Valkey or Redis Cluster.",
       "kvctl --bucket carts load carts.jsonl.gz\n"

@@ -135,20 +135,13 @@ class Load {
     input_.say(verb_.file + ".progress can't be written: this load can't be resumed");
   }
 
-  Status report() {
-    Status status = input_.report();
-    if (loader_.has_replaced_imports())
-      input_.say("note: the cluster could not take imports, so puts with a ttl took their place");
-    return status;
-  }
-
   int end() {
     if (keeps_progress_) kept_.remove();
     if (const Status status = input_.check_some_row_was_good(); !status.ok()) {
       input_.say(status.to_string());
       return kWrongUse;
     }
-    const Status reported = report();
+    const Status reported = input_.report();
     input_.say("loaded " + input_.summary(std::to_string(loader_.stored()) + " stored"));
     if (!reported.ok()) return fail(reported);
     return input_.refused() == 0 ? kDone : kWrongUse;
@@ -158,7 +151,7 @@ class Load {
     if (status.reason() == StatusReason::kNoSuchBucket) {
       input_.say("the rows that went into the dropped bucket are lost, so the load must begin again");
     } else if (input_.position().row > 0) {
-      if (const Status reported = report(); !reported.ok()) input_.say(reported.to_string());
+      if (const Status reported = input_.report(); !reported.ok()) input_.say(reported.to_string());
       input_.say("stopped after " + counted(loader_.stored(), "stored key") + "; all " +
                  (done_.row > done_.line ? "rows up to " + std::to_string(done_.row)
                                          : "lines up to " + std::to_string(done_.line)) +

@@ -158,11 +158,8 @@ void LoadInput::apply_bucket_ttl(LoadEntry& entry) {
     times.resize(entry.values.size());
     ++permanent_;
   }
-  if (std::count(times.begin(), times.end(), 0) > 0) {
-    entry.ttl = kLoadTtlMax;  // This is for the puts that may have to replace the import.
-  } else if (times.empty() && needs_import(entry)) {
+  if (times.empty() && needs_import(entry))
     entry.ttl = std::min(std::chrono::milliseconds(static_cast<int64_t>(bucket_.ttl_ms)), kLoadTtlMax);
-  }
 }
 
 Status LoadInput::open_rejected(bool append) {

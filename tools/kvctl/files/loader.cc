@@ -42,12 +42,6 @@ uint64_t bytes_of(const LoadEntry& entry) {
   return bytes;
 }
 
-std::optional<std::chrono::milliseconds> ttl_of(const LoadEntry& entry, size_t value, uint64_t now_ms) {
-  if (entry.expires_at_ms.empty() || entry.expires_at_ms[value] == 0) return entry.ttl;
-  const std::chrono::milliseconds left(static_cast<int64_t>(entry.expires_at_ms[value] - now_ms));
-  return std::clamp(left, std::chrono::milliseconds(1), kLoadTtlMax);
-}
-
 }  // namespace
 
 bool needs_import(const LoadEntry& entry) {
@@ -75,17 +69,13 @@ Loader::Loader(Store& store, PutOptions options, const LoaderLimits& limits, Ref
 
 Status Loader::add(const Position& position, LoadEntry entry, std::string text) {
   lines_.emplace(std::pair(position.line, position.row), std::nullopt);
-  const bool is_import =
-      needs_import(entry) && (imports_ != Imports::kReplaced || entry.type != ValueType::kString);
-  // The first import goes alone, because a node of release 0.1.0 closes the connection when it gets one.
-  const bool goes_alone = is_import && imports_ == Imports::kUntried;
-  if (goes_alone || lines_.size() > rows_ahead_max_) window_.drain();
+  const bool is_import = needs_import(entry);
+  if (lines_.size() > rows_ahead_max_) window_.drain();
   if (!failure_.ok()) return failure_;
 
   const BulkWeight weight{.bytes = bytes_of(entry) + text.size()};
   std::string key = entry.key;
   window_.add({position, std::move(entry), std::move(text), is_import}, weight, std::move(key));
-  if (goes_alone) return finish();
   window_.wait_for_followers();  // The next row of a pipe may be long in coming.
   window_.wait_for_room();
   return failure_;
@@ -116,7 +106,7 @@ void Loader::send(Job& job, Store::Callback<PutReceipt> reply) {
   if (job.entry.values.empty()) return store_.remove(job.entry.key, options, std::move(reply));
   if (job.next_value > 0 && !job.is_consistent) options.context = Context();
   options.operation_id = job.operation_id;
-  options.ttl = ttl_of(job.entry, job.next_value, clock_.now_ms());
+  options.ttl = job.entry.ttl;
   store_.put(job.entry.key, job.entry.values[job.next_value], options, std::move(reply));
 }
 
@@ -124,7 +114,6 @@ BulkStep Loader::on_answer(Job& job, const Result<PutReceipt>& answer, bool may_
   const Status& status = answer.status();
   note_outcome(job, status);
   if (may_repeat && failure_.ok()) return BulkStep::kRepeat;
-  if (falls_back_to_puts(job, status)) return BulkStep::kContinue;
   if (answer.ok() && !job.is_import && ++job.next_value < job.entry.values.size()) {
     job.is_consistent = answer->revision != 0;
     return BulkStep::kContinue;
@@ -139,19 +128,6 @@ void Loader::note_outcome(Job& job, const Status& status) {
   job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
   job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
   job.operation_id = !job.is_import && job.repetitions < kRepetitionsMax ? status.operation_id() : "";
-}
-
-// The first import of a cluster is FORBIDDEN if a member runs release 0.1.0, and UNAVAILABLE if one is
-// down.
-bool Loader::falls_back_to_puts(Job& job, const Status& status) {
-  if (!job.is_import || imports_ != Imports::kUntried) return false;
-  if (status.ok()) imports_ = Imports::kWork;
-  const bool is_impossible =
-      status.code() == StatusCode::kForbidden || status.code() == StatusCode::kUnavailable;
-  if (!is_impossible || job.entry.type != ValueType::kString) return false;
-  imports_ = Imports::kReplaced;
-  job.is_import = false;
-  return true;
 }
 
 void Loader::conclude(const Job& job, const Status& status) {

@@ -1,7 +1,6 @@
 // Keeps many puts under way and knows up to which line all of them were acknowledged.
 //
-// An import is used only for what puts can't store, because it prevents a downgrade: a hash, a set, an expiry
-// time, or very many siblings. If the cluster can't take imports, strings are stored by puts with a ttl.
+// An import stores what puts can't: a hash, a set, an expiry time, or very many siblings.
 #pragma once
 
 #include <chrono>
@@ -64,11 +63,8 @@ class Loader {
   // All lines up to this one were acknowledged, or refused for good and told.
   Position acknowledged() const { return acknowledged_; }
   uint64_t stored() const { return stored_; }
-  bool has_replaced_imports() const { return imports_ == Imports::kReplaced; }
 
  private:
-  enum class Imports : uint8_t { kUntried, kWork, kReplaced };
-
   struct Job {
     Position position;
     LoadEntry entry;
@@ -85,7 +81,6 @@ class Loader {
   void send(Job& job, Store::Callback<PutReceipt> reply);
   BulkStep on_answer(Job& job, const Result<PutReceipt>& answer, bool may_repeat);
   static void note_outcome(Job& job, const Status& status);
-  bool falls_back_to_puts(Job& job, const Status& status);
   void conclude(const Job& job, const Status& status);
   void settle(const Position& position);
 
@@ -98,7 +93,6 @@ class Loader {
   BulkWindow<Job, PutReceipt> window_;
   // The rows after acknowledged_, by line and row. Those with a position are done.
   std::map<std::pair<uint64_t, uint64_t>, std::optional<Position>> lines_;
-  Imports imports_ = Imports::kUntried;
   Status failure_;
   Position acknowledged_;
   uint64_t stored_ = 0;

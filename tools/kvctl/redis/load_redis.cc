@@ -194,8 +194,6 @@ class RedisLoad {
     if (!loader_) return {};
     Status status = loader_->finish();
     report_.counts.stored = loader_->stored();
-    if (loader_->has_replaced_imports())
-      report_.say("note: the cluster could not take imports, so puts with a ttl took their place");
     return status;
   }
 

@@ -164,9 +164,7 @@ Row member_row(const MemberInfo& member, bool verbose) {
 }
 
 std::string status_heading(const ClusterStatus& status, bool verbose) {
-  std::string text = status.health
-                         ? status.health->summary
-                         : "The node asked runs release 0.1.0, which has no health check; ask a newer node.";
+  std::string text = status.health ? status.health->summary : "The cluster's health was not checked.";
   text += "\nepoch " + std::to_string(status.epoch);
   if (verbose && status.lineage != 1) text += ", lineage " + std::to_string(status.lineage);
   if (status.cluster_id) text += ", cluster " + hex(*status.cluster_id);

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/requests/wait_rules.h"
-#include "base/ring/features.h"
 #include "base/text.h"
 #include "ringkv/admin_reports.h"
 #include "tools/simulation/history/range_page.h"
@@ -123,26 +122,8 @@ class PeaceChecker {
     copies.emplace_back(index, std::move(versions));
   }
 
-  // A healthy cluster records the feature retired-boots by itself, perhaps between two of the last answers.
-  // The last watches may do the same with their feature. The nodes that waited for a plan then ask again.
-  // These epochs count as the one before them.
-  uint64_t before_late_feature(uint64_t epoch) const {
-    for (uint64_t later = epoch; ring_.rings != nullptr; --later) {
-      const Ring* before = ring_.rings->find(later - 1);
-      const Ring* after = ring_.rings->find(later);
-      if (before == nullptr || after == nullptr) break;
-      for (const char* feature : {kRetiredBootsFeature, kWatchFeature}) {
-        if (!before->description().features.contains(feature) &&
-            after->description().features.contains(feature))
-          return before_late_feature(later - 1);
-      }
-      if (after->description().waiting.size() <= before->description().waiting.size()) break;
-    }
-    return epoch;
-  }
-
   void look_at(OperationIndex index, const ClusterStatus& status) {
-    epochs_.emplace(before_late_feature(status.epoch), index);
+    epochs_.emplace(status.epoch, index);
     if (epochs_.size() > 1)
       broken("L1", cat(name_of(epochs_.begin()->second), " and ", name_of(index), " tell different epochs"));
     for (const MemberInfo& member : status.members) {

@@ -28,7 +28,7 @@ constexpr Duration kScratchLastsMax = std::chrono::seconds(40);
 
 AtomicLoad::AtomicLoad(World& world, History& history, RegisterLoad& registers)
     : world_(world), history_(history), registers_(registers), random_(~registers.settings().seed) {
-  create_bucket(kShopBucket, [this] { create_bucket(kOutboxBucket, [this] { record_feature(); }); });
+  create_bucket(kShopBucket, [this] { create_bucket(kOutboxBucket, [this] { begin(); }); });
 }
 
 // Runs the action after a random pause, but only while the clients are at work.
@@ -59,14 +59,10 @@ void AtomicLoad::create_bucket(std::string_view name, const std::function<void()
   });
 }
 
-void AtomicLoad::record_feature() {
-  ask({*atomic_put({AtomicEntry::put("first", "1")}, kShopBucket), kShopTimeout},
-      [this](const Status& status) {
-        if (!status.ok()) return record_feature();
-        is_set_up_ = true;
-        renew_scratch();
-        act();
-      });
+void AtomicLoad::begin() {
+  is_set_up_ = true;
+  renew_scratch();
+  act();
 }
 
 void AtomicLoad::renew_scratch() {

@@ -19,7 +19,7 @@ class AtomicLoad {
  public:
   AtomicLoad(World& world, History& history, RegisterLoad& registers);
 
-  // Whether the buckets exist, and the ring has recorded the feature.
+  // Whether the buckets exist.
   bool is_set_up() const { return is_set_up_; }
   const std::deque<AtomicShop>& shops() const { return shops_; }
   const std::optional<Violation>& wrong_answer() const { return wrong_answer_; }
@@ -40,7 +40,7 @@ class AtomicLoad {
   void within(Duration most, const std::function<void()>& action);
   void ask(ClientRequest request, const Done& done);
   void create_bucket(std::string_view name, const std::function<void()>& then);
-  void record_feature();
+  void begin();
   void renew_scratch();
   void act();
   AtomicShop& open_shop();

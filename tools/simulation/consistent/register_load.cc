@@ -296,7 +296,7 @@ void RegisterLoad::use_last_key() {
   };
   submit(new_call(key, Kind::kGet), client, kCallTimeout, [this, key, go_on, &client](const Status& status) {
     if (!status.ok()) return go_on(status);
-    // A counter is deleted, because a cluster's first update needs all members, and one may be gone.
+    // A counter is deleted, because a put would give it a value of another type.
     const size_t id = new_call(key, keys_[key].use == Use::kCounter ? Kind::kDelete : Kind::kPut);
     add_condition(calls_[id], keys_[key].known.back());
     world_.events.after(Duration(), [this, id, go_on, &client] { submit(id, client, kCallTimeout, go_on); });

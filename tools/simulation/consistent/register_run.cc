@@ -81,7 +81,7 @@ void RegisterRun::add_atomic_writes() {
 
 void RegisterRun::add_backups() { backups_ = std::make_unique<BackupRun>(cluster_, load_); }
 
-bool RegisterRun::awaits_feature() const { return atomic_load_ != nullptr && !atomic_load_->is_set_up(); }
+bool RegisterRun::awaits_buckets() const { return atomic_load_ != nullptr && !atomic_load_->is_set_up(); }
 
 // ---- Watching
 

@@ -43,8 +43,8 @@ class RegisterRun {
   void add_atomic_writes();
   void add_backups();  // They need the atomic writes.
   BackupRun* backups() const { return backups_.get(); }
-  // Whether the ring has still to record the feature of atomic writes.
-  bool awaits_feature() const;
+  // Whether the buckets of the atomic writes are still to be created.
+  bool awaits_buckets() const;
 
   const RegisterLoad& load() const { return load_; }
   const ClockReadings& clocks() const { return clocks_; }

@@ -443,6 +443,11 @@ void SimulatedNode::use_feature(const std::string& feature, std::function<void(S
   process_->node.member()->use_feature(feature, clock_.now() + kAnsweredWithin, std::move(done));
 }
 
+void SimulatedNode::impose_ring(const RingDescription& ring) {
+  world_.trace.add(world_.events.now(), name(), "imposes a ring");
+  process_->node.member()->impose_ring(encode_ring_description(ring), [] {});
+}
+
 void SimulatedNode::change_ring(RingEdit edit, std::function<void(Status)> done) {
   world_.trace.add(world_.events.now(), name(), "proposes a ring");
   process_->node.member()->change_ring(std::move(edit), clock_.now() + kAnsweredWithin, std::move(done));
@@ -452,7 +457,7 @@ void SimulatedNode::count_figures() {
   Statistics counted = figures();
   if (!counted.empty()) {
     // These are no metrics, because they would tell an operator nothing.
-    const Replica::RunKeys& keys = life()->replica_statistics().run_keys;
+    const RunStatistics& keys = life()->replica_statistics().runs;
     counted["runs.keys_behind_change"] = static_cast<double>(keys.behind_change);
     counted["runs.keys_in_empty_leaf"] = static_cast<double>(keys.in_empty_leaf);
     counted["runs.keys_for_job"] = static_cast<double>(keys.for_job);

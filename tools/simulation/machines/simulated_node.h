@@ -176,6 +176,8 @@ class SimulatedNode {
   void install(Features features) { features_ = std::move(features); }
   // While it serves. See ClusterMember::use_feature.
   void use_feature(const std::string& feature, std::function<void(Status)> done);
+  // While it serves. The ring needs no vote, and may be one that only an earlier release would propose.
+  void impose_ring(const RingDescription& ring);
   // While it serves. A scenario can choose the owners of a key this way. See ClusterMember::change_ring.
   void change_ring(RingEdit edit, std::function<void(Status)> done);
   // It has a proposal for the next ring under way.

@@ -98,10 +98,9 @@ void Nemesis::make_peace() {
   give_doors_back();
 }
 
-// There is no core either while the clients wait for a feature, because every member must report it.
 Machines Nemesis::chosen_core() const {
   const Ring* newest = last_chosen();
-  if (newest == nullptr || setting_.needs_all_members()) return {};
+  if (newest == nullptr) return {};
   Machines candidates;
   for (SimulatedNode* node : setting_.nodes) {
     if (!is_gone(*node) && newest->description().find_member(node->node()) != nullptr)

@@ -27,7 +27,6 @@ class Nemesis {
     std::vector<SimulatedNode*> nodes;
     std::vector<std::string> clients;  // names of their machines
     std::function<bool()> requests_under_way;
-    std::function<bool()> needs_all_members;                  // A feature is still to be recorded.
     std::function<void(const SimulatedNode&)> on_other_disk;  // that node's isn't the one it had
     bool damages_indexes = false;
   };

@@ -178,7 +178,6 @@ void Nemesis::damage(void (SimulatedNode::*how)(Family)) {
 void Nemesis::leave_for_good() {
   SimulatedNode& node = *setting_.nodes[world_.random.below(setting_.nodes.size())];
   const RingDescription* ring = newest_ring();
-  if (setting_.needs_all_members()) return;
   if (gone_ != nullptr || ring == nullptr || ring->find_member(node.node()) == nullptr) return;
   const auto leaves = [](const Member& member) { return member.status == MemberStatus::kLeaving; };
   if (std::any_of(ring->members.begin(), ring->members.end(), leaves) || !may_take_vote(node)) return;

@@ -27,7 +27,6 @@ constexpr std::string_view kSeenBySimulator[] = {
     sighting::kAged,
     sighting::kBatchClosed,
     sighting::kStormAmidClosing,
-    sighting::kUpgradedWithClosed,
     sighting::kFoldStored,
     sighting::kSecretRotated,
     sighting::kSecretFoundedByOther,

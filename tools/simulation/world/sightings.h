@@ -47,7 +47,6 @@ inline constexpr std::string_view kAged = "a ring that had closed lives before i
 inline constexpr std::string_view kBatchClosed = "ageing: all members closed a batch of retired boots";
 inline constexpr std::string_view kStormAmidClosing =
     "ageing: faults began when only some had closed a batch";
-inline constexpr std::string_view kUpgradedWithClosed = "ageing: a ring with closed lives was upgraded";
 inline constexpr std::string_view kFoldStored = "ageing: a counter with a sum of retired boots was written";
 inline constexpr std::string_view kSecretRotated = "secret: the CA was rotated and the secret pruned";
 inline constexpr std::string_view kSecretFoundedByOther =

@@ -46,31 +46,6 @@ TEST(Admin, ChangesOfBucketsAreOkOrSayWhyNot) {
   EXPECT_EQ(store.last<ClientChangeBucket>().change.r, 1U);
 }
 
-TEST(Admin, SaysThatAnOlderReleaseHasNoSites) {
-  RecordingStore store;
-  Admin admin(store);
-  EXPECT_TRUE(admin.rename_site("default", "eu").ok());
-  EXPECT_EQ(store.last<ClientRenameSite>().new_name, "eu");
-
-  store.reply.body = RoutingTable();
-  const auto lacks = [](const std::string& what) {
-    return forbidden("the node runs a release before 0.3.0, which has no " + what +
-                     "; upgrade all members first");
-  };
-  EXPECT_EQ(admin.rename_site("default", "eu"), lacks("sites, so nothing was changed"));
-  EXPECT_EQ(admin.plan({PlanHost{"n1", "big"}}), lacks("sites or hosts, so nothing was changed"));
-  EXPECT_EQ(admin.change_bucket("b", {.scope = Scope::kLocal}),
-            lacks("local buckets, so nothing was changed"));
-  EXPECT_EQ(admin.create_bucket({.name = "b", .scope = Scope::kLocal}),
-            lacks("local buckets, so nothing was changed"));
-}
-
-TEST(Admin, CompactSaysThatAnOlderReleaseOnlyPurged) {
-  RecordingStore store;
-  store.reply.body = PurgeReport();
-  EXPECT_EQ(Admin(store).compact("n2").status().code(), StatusCode::kForbidden);
-}
-
 TEST(Admin, APlanIsDraftedCommittedAndCancelledByEpoch) {
   RecordingStore store;
   Admin admin(store);

@@ -52,12 +52,5 @@ TEST(ScrubFollower, BeginsAgainAfterARestartOfTheMember) {
   EXPECT_FALSE(next_of(follower).continues);
 }
 
-TEST(ScrubFollower, AsksAnOlderReleaseForTheWholeScrub) {
-  ScrubFollower follower("n1", 7, {});
-  EXPECT_FALSE(follower.on_reply({.body = std::vector<HintInfo>()}, {}));
-  EXPECT_EQ(next_of(follower).id, 0U);
-  EXPECT_EQ(follower.next_request({}).timeout, hours(24));
-}
-
 }  // namespace
 }  // namespace ringkv

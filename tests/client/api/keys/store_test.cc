@@ -125,15 +125,6 @@ TEST(Store, AScanCarriesItsRange) {
   EXPECT_TRUE(store.last<ClientScan>().reverse);
 }
 
-TEST(Store, ANodeWithoutOrderedBucketsIsKnownByItsAnswer) {
-  RecordingStore store;
-  store.reply.body = RoutingTable{};
-  const Status scanned = store.scan({.prefix = "g/", .reverse = true}).status();
-  EXPECT_EQ(scanned.code(), StatusCode::kInvalidArgument);
-  EXPECT_NE(scanned.message().find("before 0.3.0"), std::string::npos);
-  EXPECT_EQ(Admin(store).create_bucket({.name = "b", .separator = "/"}).code(), StatusCode::kForbidden);
-}
-
 TEST(Store, AnExportBeginsAtItsFirstKeyThoughTheNodeIgnoresIt) {
   EncodedExport sent;
   encode_export_start("", "", sent.bytes);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "client/api/calls/reply_result.h"
 #include "replication/protocol/cut_messages.h"
 #include "wire/peer/peer_codec.h"
 
@@ -104,7 +105,7 @@ void BackupRun::rest() {
 void BackupRun::take_cut() {
   if (!is_at_work()) return rest();
   ask(ClientCut(), [this](const ClientReply& reply) {
-    const Result<CutReport> cut = backup::cut_report_from(reply);
+    const Result<CutReport> cut = result_from<CutReport>(reply);
     if (cut.ok()) return begin_copy(*cut);
     cluster_.world.sightings.saw(sighting::kCutRefused);
     rest();
@@ -116,6 +117,7 @@ void BackupRun::begin_copy(const CutReport& cut) {
   if (!finished_.empty() && !random_.one_in(4)) settings.parent = &finished_.back().backup;
   if (random_.one_in(3)) settings.page_keys = 4 + static_cast<uint32_t>(random_.below(30));
   copy_.emplace(cut, settings);
+  pinned_ = pinned_state(cluster_.nodes, cut);
   is_control_ = false;
   renewed_at_ = cluster_.world.events.now();
   cluster_.world.events.after(random_.one_in(5) ? up_to(kCopyDelayMax) : Duration(),
@@ -141,10 +143,9 @@ void BackupRun::read_page(int failures) {
 
 void BackupRun::finish() {
   if (is_control_) {
-    if (const auto wrong = finished_.back().backup.difference_from(*copy_))
+    if (const auto wrong = finished_.back().backup.difference_from(*copy_, pinned_.agreed))
       broken(cat("backup ", finished_.size() - 1, ": ", *wrong));
-    if (!copy_->cut().survey.digested_partitions.empty())
-      cluster_.world.sightings.saw(sighting::kIncrementCompared);
+    if (!pinned_.agreed.empty()) cluster_.world.sightings.saw(sighting::kIncrementCompared);
     return rest();
   }
   judge(*copy_);
@@ -170,7 +171,7 @@ void BackupRun::judge(const SimulatedBackup& made) {
   if (finished.moment && !is_demanded_) sightings.saw(sighting::kMomentBackedUp);
   if (made.is_degraded()) sightings.saw(sighting::kMomentDegraded);
   if (made.keys_read() < made.keys().size()) sightings.saw(sighting::kMomentSkipped);
-  if (made.has_met_intent()) sightings.saw(sighting::kMomentWithIntent);
+  if (pinned_.has_intent) sightings.saw(sighting::kMomentWithIntent);
   if (cut.survey.ring_is_changing) sightings.saw(sighting::kMomentInChange);
   if (cut.survey.epoch < cluster_.rings.newest()->epoch()) sightings.saw(sighting::kMomentOfOlderRing);
   if (!made.is_degraded()) is_demanded_ = false;

@@ -14,6 +14,7 @@
 
 #include "tools/simulation/consistent/atomic_judge.h"
 #include "tools/simulation/consistent/backups/note_load.h"
+#include "tools/simulation/consistent/backups/pinned_state.h"
 #include "tools/simulation/consistent/backups/simulated_backup.h"
 
 namespace ringkv::simulation {
@@ -66,6 +67,7 @@ class BackupRun {
   std::optional<Time> due_since_;  // The next cut waits for an intent.
   bool is_demanded_ = false;
   std::optional<SimulatedBackup> copy_;
+  PinnedState pinned_;       // of the cut of `copy_`
   bool is_control_ = false;  // `copy_` is the full backup for the increment that has just finished.
   Time renewed_at_;
   Status last_failure_;

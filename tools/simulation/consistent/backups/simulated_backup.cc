@@ -60,7 +60,6 @@ Status SimulatedBackup::take(const ClientReply& reply) {
   if (!page.ok()) return page.status();
   const auto& encoded = std::get<EncodedExport>(reply.body);
   sources_.cuts.insert(encoded.cut);
-  has_met_intent_ = has_met_intent_ || !encoded.partitions_with_intents.empty();
   has_degraded_page_ = has_degraded_page_ || !page->degraded.empty();
   keys_read_ += page->keys.size();
   for (size_t i = 0; i < page->keys.size(); ++i) {
@@ -88,13 +87,12 @@ std::optional<std::string> SimulatedBackup::value_of(const std::string& bucket,
   return found->second.whole.siblings.front().value;
 }
 
-std::optional<std::string> SimulatedBackup::difference_from(const SimulatedBackup& full) const {
-  const Survey& survey = cut_.survey;
+std::optional<std::string> SimulatedBackup::difference_from(const SimulatedBackup& full,
+                                                            const std::set<Partition>& agreed) const {
   for (const SimulatedBackup* one : {this, &full}) {
     const Keys& others = one == this ? full.keys_ : keys_;
     for (const auto& [name, key] : one->keys_) {
-      if (!std::ranges::binary_search(survey.digested_partitions, partition_of(key.token, survey.partitions)))
-        continue;
+      if (!agreed.contains(partition_of(key.token, cut_.survey.partitions))) continue;
       const auto other = others.find(name);
       if (other != others.end() && other->second.whole == key.whole) continue;
       return cat("the key ", display_key(name.second), " of bucket ", display_key(name.first),

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -37,7 +38,6 @@ class SimulatedBackup {
   const CutReport& cut() const { return cut_; }
   const backup::PageSources& sources() const { return sources_; }
   bool is_incremental() const { return is_incremental_; }
-  bool has_met_intent() const { return has_met_intent_; }
   bool has_degraded_page() const { return has_degraded_page_; }
   bool is_degraded() const { return has_degraded_page_ || !survey_.degradations().empty(); }
   size_t keys_read() const { return keys_read_; }
@@ -45,8 +45,9 @@ class SimulatedBackup {
   std::optional<std::string> value_of(const std::string& bucket, const std::string& key) const;
 
   // Names a key that differs in this full backup of the same cut. Two exports may read different owners, so
-  // only the partitions count whose owners have all pinned the same records.
-  std::optional<std::string> difference_from(const SimulatedBackup& full) const;
+  // only the `agreed` partitions count, whose owners have all pinned the same records.
+  std::optional<std::string> difference_from(const SimulatedBackup& full,
+                                             const std::set<Partition>& agreed) const;
 
  private:
   void plan_export(ScanSelection::Mode mode, std::vector<TokenFingerprint> listed);
@@ -61,7 +62,6 @@ class SimulatedBackup {
   std::deque<ClientScan> exports_;
   Keys keys_;
   size_t keys_read_ = 0;
-  bool has_met_intent_ = false;
   bool has_degraded_page_ = false;
 };
 
