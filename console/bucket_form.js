@@ -125,13 +125,7 @@ export class BucketForm {
         html("h2", { id: "bucket-form-title" }, title),
         ...(bucket === null ? fixedFields() : []),
         ...settingFields(settingsOf(bucket), hasSites || bucket?.scope === "local"),
-        html(
-          "p",
-          "muted",
-          "A bucket's name, kind and separator can't be changed. ",
-          "A consistent, ordered or local bucket prevents a downgrade to release 0.2.0. ",
-          "A size limit prevents one to 0.3.0.",
-        ),
+        html("p", "muted", "A bucket's name, kind and separator can't be changed."),
         this.#problem,
         html("div", "actions", cancel, this.#submit),
       )

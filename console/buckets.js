@@ -82,12 +82,11 @@ function rowOf(bucket, usage) {
 /** @param {Usage?} usage */
 function usageNotes(usage) {
   if (usage === null) return [note("The node did not send the sizes and rates.")];
-  const { unreachable, counting, without_usage: tooOld } = usage;
+  const { unreachable, counting } = usage;
   return [
     note("Keys and bytes are those of one copy. The rates are those of the whole cluster in the last 5 seconds."),
     noAnswerNote(unreachable),
     counting.length > 0 && note(`The keys on ${listed(counting)} are still being counted.`),
-    tooOld.length > 0 && note(`The figures leave out ${listed(tooOld)}, whose release does not report them.`),
   ];
 }
 

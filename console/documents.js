@@ -1,5 +1,4 @@
 // The types of the node's JSON documents, as far as the console reads them. /openapi.json has the full schemas.
-// Fields that are optional here are left out by nodes of an older release.
 // Only tsc reads this file. The node does not serve it, so it must contain no code.
 
 /**
@@ -239,7 +238,6 @@
  * @property {BucketUsage[]} buckets
  * @property {boolean} estimated Keys and bytes are extrapolated from some of the partitions.
  * @property {string[]} unreachable
- * @property {string[]} without_usage members of an older release
  * @property {string[]} counting members that have no count yet
  */
 
@@ -297,10 +295,9 @@
  * @property {number} interval_s
  * @property {Sample[]} samples
  * @property {{free_bytes: number?, reserve_bytes: number?, puts_refused: boolean}?} disk
- * @property {Peer[]?} peers
+ * @property {Peer[]} peers
  * @property {Process?} process
- * @property {Warning[]?} warnings newest first
- * @property {string} [warnings_unavailable] why `warnings` is null
+ * @property {Warning[]} warnings newest first
  */
 
 /**

@@ -72,7 +72,6 @@ function peerRow({ name, up, cut_off: isCutOff, round_trip_us: roundTrip, hints,
 
 /** @param {NodeReport} report */
 function peersElement({ peers }) {
-  if (peers === null) return note("This node's release does not report its peers.");
   if (peers.length === 0) return note("This node is the only member.");
   /** @param {Peer} peer */
   const isWell = (peer) => Number(peer.up && !peer.cut_off);
@@ -92,8 +91,7 @@ function warningElement({ time_ms: time, level, source, message, count: times })
 }
 
 /** @param {NodeReport} report */
-function warningsElement({ warnings, warnings_unavailable: why }) {
-  if (warnings === null) return html("p", "muted", why ?? "The node did not send its warnings.");
+function warningsElement({ warnings }) {
   if (warnings.length === 0) return note("The node has logged no warning since it started.");
   return html("ol", "warnings", ...warnings.map(warningElement));
 }

@@ -108,7 +108,7 @@ func (s *Store) ChangeBucket(ctx context.Context, name string, settings ...Optio
 	return err
 }
 
-// DropBucket removes a bucket with all its keys. It needs the role admin, and a node of release 0.5.0 or later.
+// DropBucket removes a bucket with all its keys. It needs the role admin.
 func (s *Store) DropBucket(ctx context.Context, name string) error {
 	_, err := s.do(ctx, bucketRequest(http.MethodDelete, name))
 	return err

@@ -26,7 +26,7 @@ type credentials struct {
 // ConnectWithCredentials is like Connect, but takes the URLs, the CA and the token from a file that
 // "kvctl token create --out" wrote. Leave Token and CA in config empty.
 //
-// If urls is not empty, it replaces the file's URLs. A file from before release 0.6.0 has none.
+// If urls is not empty, it replaces the file's URLs.
 // This function reads no environment variable. To use one, pass os.Getenv("RINGKV_CREDENTIALS").
 func ConnectWithCredentials(path string, urls []string, config Config) (*Store, error) {
 	switch {
@@ -46,7 +46,7 @@ func ConnectWithCredentials(path string, urls []string, config Config) (*Store, 
 	}
 	if len(urls) == 0 {
 		return nil, invalid("credentials file %s: it has no HTTP addresses; pass them as urls, or create the file again "+
-			"with %s of release 0.6.0 or later, while the members have HTTP ports", path, credentialsCommand)
+			"with %s while the members have HTTP ports", path, credentialsCommand)
 	}
 	config.Token, config.CA = file.Token, []byte(file.CA)
 	return Connect(urls, config)

@@ -23,7 +23,6 @@ type endpoint struct {
 	mu           sync.Mutex
 	boot         string
 	anyBootUntil time.Time // The URL may lead to several nodes.
-	noIDsUntil   time.Time // The node's release is older than 0.4.0.
 	silentSince  time.Time // Callers have given up on all tries that have ended since then. It is zero after an answer.
 	gaveUpAt     time.Time // The last of these tries ended then.
 }
@@ -41,14 +40,11 @@ func newEndpoint(address string, needsTLS bool) (*endpoint, error) {
 	return &endpoint{url: strings.TrimRight(address, "/")}, nil
 }
 
-// bootForID returns the last part of a new operation id, or "" if the node refuses such ids.
+// bootForID returns the last part of a new operation id.
 func (e *endpoint) bootForID() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	switch now := time.Now(); {
-	case now.Before(e.noIDsUntil):
-		return ""
-	case e.boot == "" || now.Before(e.anyBootUntil):
+	if e.boot == "" || time.Now().Before(e.anyBootUntil) {
 		return anyBoot
 	}
 	return e.boot
@@ -58,12 +54,10 @@ func (e *endpoint) learn(a answer) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if boot := a.header.Get(bootHeader); boot != "" || !a.sent {
-		e.boot, e.noIDsUntil = boot, time.Time{}
+		e.boot = boot
 	}
 	if a.isWrongBoot() {
 		e.anyBootUntil = time.Now().Add(time.Minute)
-	} else if a.isOldNodesRefusal() {
-		e.noIDsUntil = time.Now().Add(time.Minute)
 	}
 }
 

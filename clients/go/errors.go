@@ -58,8 +58,7 @@ type Error struct {
 	Outcome Outcome
 	Message string
 	Reason  string // Some codes have one, such as NO_SUCH_BUCKET or BUCKET_FULL.
-	// OperationID names a write of unknown outcome, for the option of the same name. It can be empty if the
-	// node's release is older than 0.4.0.
+	// OperationID names a write of unknown outcome, for the option of the same name.
 	OperationID string `json:"operation_id"`
 	Revision    uint64 // After a false condition, it is the key's revision.
 	Index       int    // It names the entry that has failed an atomic write, and is -1 otherwise.

@@ -81,7 +81,7 @@ func TestTheReasonsOfIndexesHaveErrors(t *testing.T) {
 	}
 }
 
-// Programs for release 0.4.0 may compare configurations, or use them as the keys of a map.
+// Programs may compare configurations, or use them as the keys of a map.
 func TestABucketConfigIsComparable(t *testing.T) {
 	indexed := BucketConfig{Indexes: &Indexes{"by-age": {"status", "created:number"}}}
 	if known := map[BucketConfig]bool{indexed: true}; !known[indexed] || indexed == (BucketConfig{}) {

@@ -52,10 +52,6 @@ type answer struct {
 
 func (a answer) isWrongBoot() bool { return a.refused && a.err.Code == "WRONG_BOOT" }
 
-func (a answer) isOldNodesRefusal() bool {
-	return a.refused && a.status == http.StatusBadRequest && a.header.Get(bootHeader) == ""
-}
-
 // isTemporary reports whether another try may succeed.
 func (a answer) isTemporary() bool {
 	switch a.status {

@@ -98,7 +98,7 @@ func (s *Store) tryAt(ctx context.Context, node *endpoint, r *request) answer {
 	}
 	begin := func(boot string) answer {
 		r.id = ""
-		if boot == "" || r.kind == administering {
+		if r.kind == administering {
 			return s.send(ctx, node, r, "")
 		}
 		r.id = fmt.Sprintf("%016x.%d@%s", s.clientID, s.sequence.Add(1), boot)
@@ -108,13 +108,7 @@ func (s *Store) tryAt(ctx context.Context, node *endpoint, r *request) answer {
 	if a.isWrongBoot() {
 		a = begin(anyBoot)
 	}
-	if a.isOldNodesRefusal() && r.id != "" {
-		a = begin("")
-	}
 	r.unknown = a.err != nil && a.sent && !a.refused
-	if r.unknown && r.id == "" {
-		r.id = a.err.OperationID
-	}
 	return a
 }
 

@@ -12,7 +12,6 @@ interface ErrorJson {
   reason?: string;
   index?: number;
   revision?: number;
-  operation_id?: string;
 }
 
 export interface Success<T> {
@@ -29,7 +28,6 @@ export interface Failure {
   status?: number;
   headers?: IncomingHttpHeaders;
   fault?: NoResponse["fault"] | "queued";
-  operationId?: string;
 }
 
 function parse(body: Buffer): { error?: ErrorJson } | undefined {
@@ -64,5 +62,5 @@ export function answerOf<T>(origin: string, request: Request, response: Response
     return { error, mayHaveWritten: false, status, headers };
   }
   const error = new FailedError("UNAVAILABLE", detail?.message ?? `${origin}: HTTP ${status} without a node's answer`);
-  return { error, mayHaveWritten: true, status, headers, operationId: detail?.operation_id };
+  return { error, mayHaveWritten: true, status, headers };
 }

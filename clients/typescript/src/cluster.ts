@@ -150,17 +150,15 @@ export class Cluster {
     for (;;) {
       checkMayBegin(call);
       const { endpoint } = tries;
-      const id = endpoint.refusesIds ? undefined : `${this.#client}.${++this.#sequence}@${endpoint.boot}`;
-      const answer = await tries.send<T>({ id: id && `new ${id}` });
+      const id = `${this.#client}.${++this.#sequence}@${endpoint.boot}`;
+      const answer = await tries.send<T>({ id: `new ${id}` });
       if (!answer.error) return answer.json;
       if (answer.mayHaveWritten) {
-        const known = id ?? answer.operationId;
         // The same node knows most about the first try, but a silent one would use up the remaining time.
-        if (known && await tries.advance(answer, answer.fault !== "silent")) return this.#repeat(tries, known);
-        throw unknownOutcome(call, answer.error, known);
+        if (await tries.advance(answer, answer.fault !== "silent")) return this.#repeat(tries, id);
+        throw unknownOutcome(call, answer.error, id);
       }
       if (answer.error.code === "WRONG_BOOT") endpoint.distrustBoot();
-      else if (id && answer.status === 400 && !answer.headers?.["ringkv-boot"]) endpoint.refusesIds = true;
       else await tries.advanceOrThrow(answer);
     }
   }

@@ -69,7 +69,7 @@ export function connectWithCredentials(file: string | URL | undefined, options: 
   const { ca, token, http } = credentials;
   if (urls === undefined && http.length === 0) {
     throw new TypeError(`credentials file ${String(file)}: it has no HTTP addresses; pass them in the option urls, ` +
-      `or create the file again with ${REMEDY} of release 0.6.0 or later, while the members have HTTP ports`);
+      `or create the file again with ${REMEDY} while the members have HTTP ports`);
   }
   return connect(urls ?? http, { ca, token, bucket, timeout });
 }

@@ -44,8 +44,6 @@ export interface NoResponse {
 export class Endpoint {
   readonly origin: string;
   readonly slots = new Slots();
-  /** The node is older than 0.4.0, and refuses ids that a client has chosen. */
-  refusesIds = false;
   /** Callers have given up on all tries that have ended since this time. */
   silentSince?: number;
 
@@ -143,7 +141,6 @@ export class Endpoint {
   #noteBoot(boot: unknown): void {
     if (typeof boot !== "string") return;
     this.#boot = /^(?!0{16})[0-9a-f]{16}$/.test(boot) ? boot : ANY_BOOT;
-    this.refusesIds = false;
   }
 
   #optionsOf(request: Request): http.RequestOptions {

@@ -12,7 +12,7 @@ export interface ConnectOptions {
 }
 
 export interface CredentialsOptions extends Omit<ConnectOptions, "token" | "ca"> {
-  /** Replaces the file's URLs. A file from before release 0.6.0 has none. */
+  /** Replaces the file's URLs. */
   urls?: string | URL | readonly (string | URL)[];
 }
 

@@ -203,7 +203,7 @@ export class Store {
     await this.#cluster.writeOnce(call, { method: "PATCH", path: bucketPath(name), body });
   }
 
-  /** Removes a bucket with all its keys. It needs the role admin, and a node of release 0.5.0 or later. */
+  /** Removes a bucket with all its keys. It needs the role admin. */
   async dropBucket(name: string, options: Omit<CallOptions, "bucket"> = {}): Promise<void> {
     const { timeout, signal } = names.checkOptions(options, { timeout: true, signal: true });
     const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
