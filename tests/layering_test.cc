@@ -100,15 +100,16 @@ struct Library {
 
 const std::vector<Library> kLibraries = {
     {"OpenSSL", std::regex("openssl/.*"),
-     std::regex("base/(ring/token|security/secret_tokens)\\.cc|runtime/tls.*|runtime/"
+     std::regex("base/(text|ring/token|security/secret_tokens)\\.cc|runtime/tls.*|runtime/"
                 "system_random\\.cc|tools/ringlab/.*|tools/kvctl/redis/(stream|stored_keys)\\.cc|"
                 "base/security/sha256\\.cc")},
     {"zlib", std::regex("zlib\\.h"), std::regex("util/gzip\\.cc")},
     {"zstd", std::regex("zstd(_errors)?\\.h"), std::regex("util/zstd_stream\\.cc")},
     {"libcsv", std::regex("csv\\.h"), std::regex("tools/formats/.*\\.cc")},
+    {"ICU", std::regex("unicode/.*"), std::regex("tools/formats/encoding\\.cc")},
     {"RocksDB", std::regex("rocksdb/.*"), std::regex("storage/rocksdb/.*")},
     {"xxHash", std::regex("xxhash\\.h"), std::regex("storage/record/record_hash\\.cc")},
-    {"Boost", std::regex("boost/.*"), std::regex("runtime/.*|wire/http/http_codec\\.cc")},
+    {"Boost", std::regex("boost/.*"), std::regex("runtime/.*|wire/http/http_codec\\.cc|util/utf8\\.cc")},
     {"Protobuf", std::regex("google/protobuf/.*|.*\\.pb\\.h"),
      std::regex("wire/(client/wire|peer/peer)_codec.*\\.cc")},
     {"spdlog", std::regex("(spdlog|fmt)/.*"), std::regex("runtime/spdlog_log\\.cc")},
