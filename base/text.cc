@@ -1,5 +1,7 @@
 #include "base/text.h"
 
+#include <openssl/evp.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -8,18 +10,9 @@
 namespace ringkv {
 namespace {
 
-constexpr std::string_view kBase64Alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 constexpr size_t kDisplayedBytesMax = 64;
-
-// The value of each character of the alphabet; -1 for all others.
-constexpr std::array<int8_t, 256> base64_digits() {
-  std::array<int8_t, 256> digits{};
-  for (int8_t& digit : digits) digit = -1;
-  for (size_t i = 0; i < kBase64Alphabet.size(); ++i)
-    digits[static_cast<uint8_t>(kBase64Alphabet[i])] = static_cast<int8_t>(i);
-  return digits;
-}
+// OpenSSL counts in int, so it gets long base64 in pieces. A group is three bytes, or four digits.
+constexpr size_t kBase64PieceGroups = size_t{1} << 20;
 
 size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<size_t> row(b.size() + 1);
@@ -105,37 +98,33 @@ std::string display_key(std::string_view key) {
 }
 
 std::string base64(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '=');
-  char* out = text.data();
-  for (size_t i = 0; i < bytes.size(); i += 3, out += 4) {
-    const size_t left = bytes.size() - i;
-    const auto byte = [&](size_t j) -> uint32_t { return j < left ? static_cast<uint8_t>(bytes[i + j]) : 0; };
-    const uint32_t group = byte(0) << 16 | byte(1) << 8 | byte(2);
-    out[0] = kBase64Alphabet[group >> 18];
-    out[1] = kBase64Alphabet[group >> 12 & 0x3F];
-    if (left > 1) out[2] = kBase64Alphabet[group >> 6 & 0x3F];
-    if (left > 2) out[3] = kBase64Alphabet[group & 0x3F];
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  auto* out = reinterpret_cast<unsigned char*>(text.data());
+  while (!bytes.empty()) {
+    const std::string_view piece = bytes.substr(0, 3 * kBase64PieceGroups);
+    // OpenSSL adds a zero byte. The last one lands on the string's own terminator.
+    out += EVP_EncodeBlock(out, reinterpret_cast<const unsigned char*>(piece.data()),
+                           static_cast<int>(piece.size()));
+    bytes.remove_prefix(piece.size());
   }
   return text;
 }
 
 std::optional<std::string> from_base64(std::string_view text) {
-  static constexpr std::array<int8_t, 256> kDigits = base64_digits();
   if (text.size() % 4 != 0) return std::nullopt;
+  // OpenSSL reads '=' as a zero digit wherever it stands.
   const size_t padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  const size_t digits = text.size() - padding;
+  if (text.find('=') < text.size() - padding) return std::nullopt;
   std::string bytes(text.size() / 4 * 3, '\0');
-  char* out = bytes.data();
-  for (size_t i = 0; i < text.size(); i += 4, out += 3) {
-    const auto digit = [&](size_t j) -> int32_t {
-      return i + j < digits ? kDigits[static_cast<uint8_t>(text[i + j])] : 0;
-    };
-    const std::array<int32_t, 4> four = {digit(0), digit(1), digit(2), digit(3)};
-    if ((four[0] | four[1] | four[2] | four[3]) < 0) return std::nullopt;
-    const int32_t group = four[0] << 18 | four[1] << 12 | four[2] << 6 | four[3];
-    out[0] = static_cast<char>(group >> 16);
-    out[1] = static_cast<char>(group >> 8);
-    out[2] = static_cast<char>(group);
+  auto* out = reinterpret_cast<unsigned char*>(bytes.data());
+  while (!text.empty()) {
+    const std::string_view piece = text.substr(0, 4 * kBase64PieceGroups);
+    const int length = static_cast<int>(piece.size());
+    const int decoded = EVP_DecodeBlock(out, reinterpret_cast<const unsigned char*>(piece.data()), length);
+    // OpenSSL skips blanks at both ends, and then returns fewer bytes.
+    if (decoded != length / 4 * 3) return std::nullopt;
+    out += decoded;
+    text.remove_prefix(piece.size());
   }
   bytes.erase(bytes.size() - padding);
   return bytes;

@@ -1,36 +1,24 @@
 #include "util/utf8.h"
 
-#include <cstdint>
+#include <boost/locale/utf.hpp>
 
 namespace ringkv {
-namespace {
-
-// The length of the UTF-8 character at the start, or 0. The ranges are those of RFC 3629, section 4.
-size_t character_length(std::string_view bytes) {
-  const auto lead = static_cast<uint8_t>(bytes[0]);
-  if (lead < 0x80) return 1;
-  const size_t length = lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-  if (lead < 0xc2 || lead > 0xf4 || bytes.size() < length) return 0;
-  const auto second = static_cast<uint8_t>(bytes[1]);
-  if ((lead == 0xe0 && second < 0xa0) || (lead == 0xed && second > 0x9f) || (lead == 0xf0 && second < 0x90) ||
-      (lead == 0xf4 && second > 0x8f))
-    return 0;
-  for (size_t i = 1; i < length; ++i) {
-    if ((static_cast<uint8_t>(bytes[i]) & 0xc0) != 0x80) return 0;
-  }
-  return length;
-}
-
-}  // namespace
 
 size_t utf8_length(std::string_view bytes) {
-  size_t valid = 0;
-  while (valid < bytes.size()) {
-    const size_t length = character_length(bytes.substr(valid));
-    if (length == 0) break;
-    valid += length;
+  namespace utf = boost::locale::utf;
+  const char* const end = bytes.data() + bytes.size();
+  const char* next = bytes.data();
+  while (next != end) {
+    // Most text is ASCII, which is quicker to skip than to decode.
+    if (static_cast<unsigned char>(*next) < 0x80) {
+      ++next;
+      continue;
+    }
+    const char* const character = next;
+    const utf::code_point code = utf::utf_traits<char>::decode(next, end);
+    if (code == utf::illegal || code == utf::incomplete) return static_cast<size_t>(character - bytes.data());
   }
-  return valid;
+  return bytes.size();
 }
 
 }  // namespace ringkv

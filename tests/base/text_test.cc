@@ -40,6 +40,22 @@ TEST(Text, Base64IsTheStandardOne) {
     EXPECT_EQ(from_base64(wrong), std::nullopt) << wrong;
 }
 
+TEST(Text, Base64HasNoBlanksAndNoPaddingWithin) {
+  for (const char* wrong : {"    Zm9v", "Zm9v\r\n\r\n", "Zm9v----", "Zm 9", "    ", "Z=9v", "Zm=v", "===="})
+    EXPECT_EQ(from_base64(wrong), std::nullopt) << wrong;
+}
+
+TEST(Text, Base64OfManyMegabytesIsOneText) {
+  std::string bytes;
+  std::string text;
+  for (int i = 0; i < 1'100'000; ++i) {
+    bytes += "foo";
+    text += "Zm9v";
+  }
+  EXPECT_TRUE(base64(bytes + "f") == text + "Zg==");
+  EXPECT_TRUE(from_base64(text + "Zg==") == bytes + "f");
+}
+
 TEST(Text, EveryByteSurvivesBase64) {
   std::string all;
   for (int i = 0; i < 256; ++i) all.push_back(static_cast<char>(i));
