@@ -112,7 +112,7 @@ class Bench(unittest.TestCase):
     def test_a_comparison_measures_what_is_installed_and_names_what_is_not(self):
         table = self.comparison()
         rows = {row["system"]: row for row in table["rows"]}
-        self.assertEqual(len(rows), 9)
+        self.assertEqual(len(rows), 8)
         self.assertAlmostEqual(table["consistent"]["gets_to_plain"], rows["ringkv, consistent"]["get"]["ops_per_s"]
                                / rows["ringkv, buffered"]["get"]["ops_per_s"], delta=0.01)
         self.assertGreater(table["consistent"]["most_successes"], 0)

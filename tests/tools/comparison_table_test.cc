@@ -41,10 +41,9 @@ TEST(ComparisonTable, JsonHasTheSame) {
   EXPECT_EQ(json["rows"][1]["note"], "not installed: apt-get install absent");
 }
 
-TEST(ComparisonTable, AConsistentBucketIsComparedWithEtcdAndWithAPlainBucket) {
+TEST(ComparisonTable, AConsistentBucketIsComparedWithAPlainBucket) {
   const std::vector<Row> rows = {
       kRows.front(),
-      {.system = kEtcdRow, .put = Figures{.ops_per_s = 200}, .get = Figures{.ops_per_s = 100}},
       {.system = "ringkv, buffered", .put = Figures{.ops_per_s = 900}, .get = Figures{.ops_per_s = 1500}},
       {.system = kConsistentRow, .put = Figures{.ops_per_s = 500}, .get = Figures{.ops_per_s = 1200}},
       {.system = kContendedRow,
@@ -53,12 +52,11 @@ TEST(ComparisonTable, AConsistentBucketIsComparedWithEtcdAndWithAPlainBucket) {
   const std::string text = comparison_text({}, rows);
 
   EXPECT_TRUE(
-      text.ends_with("conditional puts / etcd's puts: 2.50\ngets / a plain bucket's gets: 0.80\n"
+      text.ends_with("every put has a condition.\ngets / a plain bucket's gets: 0.80\n"
                      "one key: each of 48 clients succeeded 2 to 11 times\n"))
       << text;
   EXPECT_EQ(nlohmann::json::parse(comparison_json({}, rows))["consistent"],
-            nlohmann::json::parse(
-                R"({"puts_to_etcd":2.5,"gets_to_plain":0.8,"fewest_successes":2,"most_successes":11})"));
+            nlohmann::json::parse(R"({"gets_to_plain":0.8,"fewest_successes":2,"most_successes":11})"));
 }
 
 TEST(ComparisonTable, WithoutAConsistentBucketItSaysHowToMeasureOne) {

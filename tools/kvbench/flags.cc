@@ -357,7 +357,7 @@ std::variant<BenchSettings, int> parse_bench_flags(int argc, const char* const* 
   app.add_flag("--no-load", no_load,
                "Do not store the keys first, as every workload that reads keys otherwise does");
   app.add_flag("--compare", settings.compare,
-               "Also measure a minimal baseline program, redis-server, etcd and RocksDB, and print a table. "
+               "Also measure a minimal baseline program, redis-server and RocksDB, and print a table. "
                "With --bucket, the table also has rows for that consistent bucket");
   app.add_flag("--json", settings.json, "Print the figures as JSON");
   if (const auto exit_code = parse(app, argc, argv)) return *exit_code;

@@ -54,7 +54,7 @@ void HttpProtocol::get(uint32_t slot, std::string_view key, std::string& out) {
   out.append("GET /v1/kv/").append(key).append(after_get_key_);
 }
 
-bool HttpProtocol::receive(std::string& in, std::string& /*out*/, std::vector<Ended>& ended) {
+bool HttpProtocol::receive(std::string& in, std::vector<Ended>& ended) {
   size_t at = 0;
   for (size_t end = in.find(kHeaderEnd); end != std::string::npos; end = in.find(kHeaderEnd, at)) {
     const std::string_view header = std::string_view(in).substr(at, end - at);

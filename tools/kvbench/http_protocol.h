@@ -19,7 +19,7 @@ class HttpProtocol final : public Protocol {
 
   void put(uint32_t slot, std::string_view key, std::string_view value, std::string& out) override;
   void get(uint32_t slot, std::string_view key, std::string& out) override;
-  bool receive(std::string& in, std::string& out, std::vector<Ended>& ended) override;
+  bool receive(std::string& in, std::vector<Ended>& ended) override;
 
  private:
   // What follows the key in a request.

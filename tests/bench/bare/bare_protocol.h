@@ -25,7 +25,7 @@ class BareProtocol final : public tools::Protocol {
     append_frame(out, {FrameType::kGet, slot, key});
   }
 
-  bool receive(std::string& in, std::string& /*out*/, std::vector<Ended>& ended) override {
+  bool receive(std::string& in, std::vector<Ended>& ended) override {
     bool right = true;
     take_frames(in, [&](const Frame& frame) {
       right = right && (frame.type == FrameType::kAck || frame.type == FrameType::kValue);

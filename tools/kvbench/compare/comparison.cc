@@ -36,7 +36,6 @@ bool compare(const BenchSettings& given, bool by_second) {
       [&] { return measure_bare_limit(settings, kBuffered, true); },
       [&] { return measure_bare_limit(settings, kSynced, false); },
       [&] { return measure_redis(settings); },
-      [&] { return measure_etcd(settings); },
       [&] { return measure_rocksdb(settings); },
       [&] { return measure_ringkv(settings, kBuffered, true, by_second); },
       [&] { return measure_ringkv(settings, kSynced, false, by_second); },

@@ -57,7 +57,6 @@ Row row_named(const std::vector<Row>& rows, const std::string& system) {
 }
 
 struct ConsistentFigures {
-  std::optional<double> writes_to_etcd;
   std::optional<double> gets_to_plain;
   std::optional<Successes> successes;
 };
@@ -66,7 +65,6 @@ std::optional<ConsistentFigures> consistent_figures(const std::vector<Row>& rows
   const Row consistent = row_named(rows, kConsistentRow);
   if (consistent.system.empty()) return std::nullopt;
   return ConsistentFigures{
-      .writes_to_etcd = ratio(consistent.put, row_named(rows, kEtcdRow).put),
       .gets_to_plain = ratio(consistent.get, row_named(rows, named("ringkv", Durability::kBuffered)).get),
       .successes = row_named(rows, kContendedRow).put.value_or(Figures()).successes};
 }
@@ -76,16 +74,15 @@ std::string consistent_text(const std::optional<ConsistentFigures>& figures) {
     return "To measure a consistent bucket too, create one with `kvctl bucket create NAME --conflict "
            "consistent`, and give --bucket NAME.\n";
   const auto shown = [](const std::optional<double>& share) { return share ? fixed(*share, 2) : "–"; };
-  return "In the consistent bucket, every put has a condition.\nconditional puts / etcd's puts: " +
-         shown(figures->writes_to_etcd) + "\ngets / a plain bucket's gets: " + shown(figures->gets_to_plain) +
+  return "In the consistent bucket, every put has a condition.\ngets / a plain bucket's gets: " +
+         shown(figures->gets_to_plain) +
          "\none key: " + (figures->successes ? successes_text(*figures->successes) : "–") + "\n";
 }
 
 Json consistent_json(const std::optional<ConsistentFigures>& figures) {
   if (!figures) return nullptr;
   const std::optional<Successes>& successes = figures->successes;
-  return {{"puts_to_etcd", json_of_ratio(figures->writes_to_etcd)},
-          {"gets_to_plain", json_of_ratio(figures->gets_to_plain)},
+  return {{"gets_to_plain", json_of_ratio(figures->gets_to_plain)},
           {"fewest_successes", successes ? Json(successes->fewest) : Json(nullptr)},
           {"most_successes", successes ? Json(successes->most) : Json(nullptr)}};
 }

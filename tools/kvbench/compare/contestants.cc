@@ -51,14 +51,12 @@ Figures figures_of(const Measurement& measurement) {
           .successes = measurement.successes};
 }
 
-std::string on_two_of_three(Durability durability) { return acknowledged_on(durability, 2, 3); }
-
 std::string named(const std::string& system, Durability durability) {
   return system + (durability == Durability::kSynced ? ", synced" : ", buffered");
 }
 
 Row measure_bare_limit(const BenchSettings& settings, Durability durability, bool gets) {
-  Row row{.system = named("bare limit", durability), .acknowledged_means = on_two_of_three(durability)};
+  Row row{.system = named("bare limit", durability), .acknowledged_means = acknowledged_on(durability, 2, 3)};
   BenchSettings with = settings;
   with.durability = durability;
   row.note = run_bare_program("run", with, gets, row).message();

@@ -32,18 +32,15 @@ struct Row {
 };
 
 // The table looks these rows up for its ratios.
-inline constexpr const char* kEtcdRow = "etcd, 3 nodes";
 inline constexpr const char* kConsistentRow = "ringkv, consistent";
 inline constexpr const char* kContendedRow = "ringkv, consistent, one key";
 
-// "in the log on 2 of 3"; "bare limit, buffered".
-std::string on_two_of_three(Durability durability);
+// For example, "bare limit, buffered".
 std::string named(const std::string& system, Durability durability);
 
 // Three bare nodes: what any store with these quorums must do, and nothing else.
 Row measure_bare_limit(const BenchSettings& settings, Durability durability, bool gets);
 Row measure_redis(const BenchSettings& settings);
-Row measure_etcd(const BenchSettings& settings);
 // In one process, by as many threads as there are cores: no network, no copies.
 Row measure_rocksdb(const BenchSettings& settings);
 // The given nodes.

@@ -23,14 +23,12 @@ class Protocol {
 
   virtual ~Protocol() = default;
 
-  // What a connection begins with.
-  virtual void open(std::string& /*out*/) {}
   virtual std::string key_of(uint64_t number) const { return "bench:" + std::to_string(number); }
   virtual void put(uint32_t slot, std::string_view key, std::string_view value, std::string& out) = 0;
   virtual void get(uint32_t slot, std::string_view key, std::string& out) = 0;
 
   // Takes what is whole from the front of `in`. False: this is no such protocol.
-  virtual bool receive(std::string& in, std::string& out, std::vector<Ended>& ended) = 0;
+  virtual bool receive(std::string& in, std::vector<Ended>& ended) = 0;
 };
 
 }  // namespace ringkv::tools

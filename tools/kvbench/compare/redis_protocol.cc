@@ -42,7 +42,7 @@ void RedisProtocol::get(uint32_t slot, std::string_view key, std::string& out) {
   append_bulk(out, key);
 }
 
-bool RedisProtocol::receive(std::string& in, std::string& /*out*/, std::vector<Ended>& ended) {
+bool RedisProtocol::receive(std::string& in, std::vector<Ended>& ended) {
   size_t at = 0;
   for (size_t end = in.find(kLineEnd, at); end != std::string::npos; end = in.find(kLineEnd, at)) {
     const std::string_view line = std::string_view(in).substr(at, end - at);

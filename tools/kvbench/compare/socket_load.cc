@@ -76,7 +76,6 @@ class SocketLoad {
     from_ = Clock::now() + (work_ == SocketWork::kStoreEach ? Clock::duration() : kWarmUp);
     until_ = from_ + settings_.duration;
     for (auto& connection : connections_) {
-      connection->protocol->open(connection->out);
       for (uint32_t slot = 0; slot < settings_.depth; ++slot) send_next(*connection, slot);
       if (const Status status = write(*connection); !status.ok()) return status;
     }
@@ -125,7 +124,7 @@ class SocketLoad {
     if (got < 0) return system_failure("reading an answer");
     connection.in.append(bytes.data(), static_cast<size_t>(got));
     ended_.clear();
-    if (!connection.protocol->receive(connection.in, connection.out, ended_))
+    if (!connection.protocol->receive(connection.in, ended_))
       return unavailable("received a malformed reply");
     for (const Protocol::Ended& ended : ended_) {
       if (ended.slot >= settings_.depth) return unavailable("received a reply that matches no request");

@@ -1,4 +1,4 @@
-// A closed loop over bare sockets, in one thread: what redis, etcd and the bare program are measured with. It
+// A closed loop over bare sockets, in one thread: what redis and the bare program are measured with. It
 // does less for a request than ringkv's own client, which routes and repeats; what that costs is ringkv's to
 // pay.
 #pragma once
