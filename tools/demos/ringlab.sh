@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 
+command -v gnuplot >/dev/null || tools/install-packages benchmarks
 tools/build ringlab
 ringlab=$PWD/build/release/bin/ringlab
 pictures=build/ringlab

@@ -1,4 +1,4 @@
-// Pictures of a report, as data; svg.h draws them.
+// Pictures of a report, as data; plot.h draws them.
 #pragma once
 
 #include <cstdint>

@@ -51,7 +51,7 @@ void add_knobs(CLI::App& app, const Experiment& experiment, Command& command) {
     add_placement_knobs(app, command);
   }
   app.add_flag("--json", command.json, "Print the figures as JSON");
-  app.add_option("--plot", command.plot, "Draw the figures too")
+  app.add_option("--plot", command.plot, "Draw the figures too, with gnuplot")
       ->type_name("FILE.svg")
       ->check([](const std::string& path) { return check_local_path(path).message(); });
 }
