@@ -1,4 +1,5 @@
 find_package(CLI11 2.1 REQUIRED)
+find_package(ICU REQUIRED COMPONENTS uc data)
 find_path(RINGKV_TOML_INCLUDE_DIR toml++/toml.h REQUIRED)
 
 # ringkv_tool(NAME MAIN [APART PATTERN]): the program NAME, and the library ringkv_NAME of the other sources below its folder.
@@ -31,7 +32,7 @@ ringkv_unity(ringkv_command_line)
 # The files that kvctl loads and dumps. Without libcsv, kvctl can't load CSV or TSV.
 file(GLOB formats CONFIGURE_DEPENDS formats/*.cc)
 add_library(ringkv_formats STATIC ${formats})
-target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(ringkv_formats PUBLIC ringkv_command_line PRIVATE nlohmann_json::nlohmann_json ICU::uc ICU::data)
 ringkv_reuse_headers(ringkv_formats ringkv_headers)
 ringkv_unity(ringkv_formats)
 ringkv_link_first(ringkv_formats $<TARGET_OBJECTS:ringkv_formats>)

@@ -19,7 +19,8 @@ from .licenses import FIELDS, owner
 IMAGE_PACKAGES = ("busybox-static", "ca-certificates", "libc6", "restic")
 LIBRARIES = ("libc6-dev", "librocksdb-dev", "libprotobuf-dev", "libssl-dev", "libjemalloc-dev", "libspdlog-dev",
              "libfmt-dev", "libcli11-dev", "libtomlplusplus-dev", "nlohmann-json3-dev", "libxxhash-dev", "zlib1g-dev",
-             "libzstd-dev", "liblua5.1-0-dev", "libcsv-dev", "libgtest-dev", "libgmock-dev", "libbenchmark-dev")
+             "libzstd-dev", "liblua5.1-0-dev", "libcsv-dev", "libicu-dev", "libgtest-dev", "libgmock-dev",
+             "libbenchmark-dev")
 
 
 def extract_downloads(apt: PrivateApt, root: Path) -> None:

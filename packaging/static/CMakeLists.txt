@@ -35,5 +35,5 @@ function(ringkv_static_program name)
 endfunction()
 
 ringkv_static_program(kvnode ${RINGKV_JEMALLOC} ARCHIVES ${node_archives})
-ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv)
+ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv -licuuc -licudata)
 ringkv_static_program(kvbench ${RINGKV_JEMALLOC})

@@ -34,7 +34,7 @@ void require(bool succeeded, const char* what) {
 // The linker's option --wrap sends all calls of dlopen and mallopt here.
 // NOLINTBEGIN(bugprone-reserved-identifier)
 
-// OpenSSL and RocksDB can load plugins. ringkv uses none.
+// OpenSSL, RocksDB and ICU can load plugins. ringkv uses none.
 extern "C" void* __wrap_dlopen(const char* /*file*/, int /*mode*/) { return nullptr; }
 
 // glibc's mallopt would bring glibc's malloc with it, whose names clash with jemalloc's.

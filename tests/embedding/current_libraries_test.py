@@ -13,7 +13,8 @@ FOLDER = ROOT.resolve() / "build/current-libraries"
 ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
 # This jemalloc lacks aligned_alloc, so the build must leave it out.
 PACKAGES = ("gxx=14", "cmake", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
-            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "zstd", "lua=5.1", "gtest", "benchmark")
+            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "zstd", "lua=5.1", "icu", "gtest",
+            "benchmark")
 
 
 def in_environment(*command):

@@ -28,7 +28,7 @@ class Layouts(FileCase):
             "capitals": LINES.replace("key_b64", "KEY_B64").replace("value_b64", "Value_B64"),
             "unpadded and URL-safe": LINES.replace("=", "").replace("+", "-").replace("/", "_"),
             "wrapped": LINES.replace(b64("pear"), "cGVh\\ncg==\\n"),
-            "UTF-16": LINES.encode("utf-16"), "UTF-16 without a mark": LINES.encode("utf-16-be"),
+            "UTF-16": LINES.encode("utf-16"),
             "gzip": gzip.compress(LINES.encode()), "gzip of UTF-16": gzip.compress(LINES.encode("utf-16")),
             "gzip members": gzip.compress(LINES[:30].encode()) + gzip.compress(LINES[30:].encode()) + bytes(9)}
         for layout, content in layouts.items():

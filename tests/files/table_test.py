@@ -23,7 +23,7 @@ class Dialects(FileCase):
                 text = io.StringIO()
                 writer = csv.writer(text, delimiter=delimiter, lineterminator=end, quoting=quoting)
                 writer.writerows([("Name", "Meaning"), *PAIRS.items()])
-                flags = ("--encoding", encoding) if encoding == "windows-1252" else ()
+                flags = ("--encoding", encoding) if encoding in ("windows-1252", "utf-16-be") else ()
                 self.assertEqual(self.load("sheet", text.getvalue().encode(encoding), *flags), PAIRS)
                 self.assert_said("TSV" if delimiter == "\t" else f"delimiter '{delimiter}'", "column 'Meaning'")
 

@@ -1,5 +1,6 @@
 // libFuzzer: any bytes as a file for `kvctl load`. The first byte chooses the flags. Rows come in the order
 // of their lines, and don't depend on the size of the pieces in which the bytes arrive.
+#include <array>
 #include <cstdint>
 #include <cstdlib>
 #include <optional>
@@ -15,7 +16,8 @@ namespace {
 ReadOptions options_of(uint8_t choice) {
   ReadOptions options;
   if ((choice & 7) < 6) options.format = static_cast<FileFormat>(choice & 7);
-  if ((choice >> 3 & 3) < 3) options.encoding = static_cast<Encoding>(choice >> 3 & 3);
+  constexpr std::array kEncodings = {"utf-8", "utf-16", "shift_jis"};
+  if ((choice >> 3 & 3) < 3) options.encoding = kEncodings[choice >> 3 & 3];
   if ((choice >> 5) == 4) options.header = false;
   if ((choice >> 5) == 5) options.key_field = "2";
   if ((choice >> 5) == 6) options.value_field = "v";

@@ -93,7 +93,7 @@ class TarballFiles(TarballCase):
         licenses = self.folder / "licenses"
         versions = (licenses / "VERSIONS.txt").read_text()
         for source in ("glibc", "libcsv", "openssl", "rocksdb", "protobuf", "jemalloc", "snappy", "lz4", "libzstd",
-                       "bzip2", "zlib", "gflags", "spdlog", "fmtlib", "cli11", "xxhash", "lua5.1"):
+                       "bzip2", "zlib", "gflags", "spdlog", "fmtlib", "cli11", "xxhash", "lua5.1", "icu"):
             self.assertIn(f" {source}=", versions)
             self.assertIn("copyright", (licenses / f"{source}.txt").read_text().lower())
         self.assertIn("Version 2.1, February 1999", (licenses / "common-licenses/LGPL-2.1").read_text())
@@ -206,7 +206,7 @@ class BareRoot(TarballCase):
         self.start(self.inside("kvnode", "--data", "/data", "--name", "n1", "--bootstrap", "--replicas", "1",
                                "--log", "error"))
         wait_until(lambda: run(self.inside("kvctl", "health")).returncode == DONE, "a healthy node")
-        for encoding in ("utf-16", "windows-1252"):
+        for encoding in ("utf-16", "windows-1252", "gb18030"):
             (self.folder / "sheet.csv").write_text(f"key,value\n{encoding},5 €\n", encoding=encoding)
             self.succeed(self.inside("kvctl", "load", "/sheet.csv", "--encoding", encoding))
             self.assertEqual(self.succeed(self.inside("kvctl", "get", encoding)), "5 €")

@@ -1,7 +1,6 @@
-// Turns text in the encodings that editors and spreadsheets use into UTF-8.
+// Converts text to UTF-8 with ICU.
 #pragma once
 
-#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -9,7 +8,6 @@
 
 #include "ringkv/status.h"
 #include "tools/formats/byte_stream.h"
-#include "tools/formats/options.h"
 #include "util/utf8.h"
 
 namespace ringkv::tools {
@@ -23,7 +21,10 @@ struct DecodedText {
   std::string encoding;                // its name, for the summary
 };
 
+// Returns the name if ICU knows it.
+Result<std::string> parse_encoding(std::string_view name);
+
 // A byte order mark wins over `given`. UTF-8 passes through unchecked, so that a reader can name the bad row.
-Result<DecodedText> decode_text(std::unique_ptr<ByteStream> bytes, std::optional<Encoding> given);
+Result<DecodedText> decode_text(std::unique_ptr<ByteStream> bytes, const std::optional<std::string>& given);
 
 }  // namespace ringkv::tools

@@ -86,12 +86,15 @@ std::optional<std::string> foreign_kind(std::string_view head, const ReadOptions
   if (start.starts_with("<?xml") || start.starts_with("<!doctype") || start.starts_with("<html"))
     return "XML or HTML; kvctl reads JSON, CSV and TSV";
   const bool is_utf8 = head.size() - utf8_length(head) < 4;  // The head may end within a character.
-  if (is_utf8 && options.format) return std::nullopt;
+  // UTF-16 without a mark can be valid UTF-8, with a zero byte beside each letter.
+  const bool may_be_utf16 = !options.encoding && head.find('\0') != std::string_view::npos;
+  if (is_utf8 && options.format && !may_be_utf16) return std::nullopt;
   const auto controls = static_cast<size_t>(std::count_if(head.begin(), head.end(), [](unsigned char byte) {
     return byte < ' ' && byte != '\t' && !is_line_end(byte);
   }));
-  if (controls > head.size() / (is_utf8 ? 3 : 20)) return "binary data; kvctl reads JSON, CSV and TSV";
-  return std::nullopt;
+  if (controls <= head.size() / (is_utf8 ? 3 : 20)) return std::nullopt;
+  return "binary data; kvctl reads JSON, CSV and TSV, and UTF-16 without a byte order mark needs --encoding "
+         "utf-16le or utf-16be";
 }
 
 bool is_json_file(std::string_view head, std::optional<FileFormat> named, const ReadOptions& options) {

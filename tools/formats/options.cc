@@ -28,15 +28,6 @@ Result<FileFormat> parse_file_format(std::string_view word) {
   return invalid_argument(display_key(word) + " is none of jsonl, json, csv, tsv, consul and etcd");
 }
 
-Result<Encoding> parse_encoding(std::string_view word) {
-  std::string name = keyword_of(word);
-  std::erase(name, '-');
-  if (name == "utf8") return Encoding::kUtf8;
-  if (name == "utf16") return Encoding::kUtf16;
-  if (name == "windows1252" || name == "cp1252" || name == "latin1") return Encoding::kWindows1252;
-  return invalid_argument(display_key(word) + " is none of utf-8, utf-16 and windows-1252");
-}
-
 Result<char> parse_delimiter(std::string_view word) {
   if (word == "\t" || word == "\\t" || keyword_of(word) == "tab") return '\t';
   if (word.size() == 1 && word[0] >= ' ' && word[0] <= '~' && word[0] != '"') return word[0];

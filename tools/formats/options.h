@@ -13,14 +13,13 @@ namespace ringkv::tools {
 
 // To a reader, kJsonLines and kJsonArray are the same.
 enum class FileFormat : uint8_t { kJsonLines, kJsonArray, kConsul, kEtcd, kCsv, kTsv };
-enum class Encoding : uint8_t { kUtf8, kUtf16, kWindows1252 };
 
 inline bool is_table(FileFormat format) { return format == FileFormat::kCsv || format == FileFormat::kTsv; }
 
 // The reader works out whatever is not set.
 struct ReadOptions {
   std::optional<FileFormat> format = {};
-  std::optional<Encoding> encoding = {};
+  std::optional<std::string> encoding = {};
   std::string key_field = {};  // a JSON field, or a column by name or by number from 1
   std::string value_field = {};
   bool whole_line = false;
@@ -39,7 +38,6 @@ struct WriteOptions {
 };
 
 Result<FileFormat> parse_file_format(std::string_view word);
-Result<Encoding> parse_encoding(std::string_view word);
 Result<char> parse_delimiter(std::string_view word);
 
 bool has_gzip_extension(std::string_view path);

@@ -28,7 +28,7 @@ advise_and_exit() {
   cat >&2 <<TEXT
 Please install these yourself:
   GCC 12 or clang 14, CMake 3.25, Ninja, git, and the development files of RocksDB 7.8, Protobuf 3.21, OpenSSL 3.0,
-  Boost 1.74, spdlog, nlohmann-json 3.11, xxHash, zlib, zstd, CLI11 2.1, toml++ and jemalloc. Later versions work too.
+  Boost 1.74, spdlog, nlohmann-json 3.11, xxHash, zlib, zstd, CLI11 2.1, toml++, ICU and jemalloc. Later versions work too.
   Redis scripts need exactly Lua 5.1; the CMake option -DRINGKV_LUA=OFF leaves them out.
   kvctl loads CSV and TSV only if libcsv is there too. Only tools/test needs GoogleTest and the tools in tests/README.md.
 TEXT
@@ -49,11 +49,11 @@ require_debian_family() {
     debian:* | ubuntu:* | *\ debian\ * | *\ ubuntu\ *) return ;;
     fedora:*)
       command="sudo dnf install gcc-c++ cmake ninja-build make git rocksdb-devel protobuf-devel protobuf-compiler openssl-devel"
-      command+=" boost-devel spdlog-devel json-devel xxhash-devel cli11-devel tomlplusplus-devel jemalloc-devel"
+      command+=" boost-devel spdlog-devel json-devel xxhash-devel cli11-devel tomlplusplus-devel libicu-devel jemalloc-devel"
       command+=" zlib-devel libzstd-devel compat-lua-devel libcsv-devel gflags-devel snappy-devel lz4-devel bzip2-devel" ;;
     arch:* | *\ arch\ *)
       command="sudo pacman -S --needed gcc cmake ninja make git rocksdb protobuf openssl boost spdlog nlohmann-json xxhash"
-      command+=" cli11 tomlplusplus jemalloc zlib zstd lua51" ;;
+      command+=" cli11 tomlplusplus icu jemalloc zlib zstd lua51" ;;
   esac
   echo "packages: this script can't install the packages on ${name:-this system}." >&2
   advise_and_exit "$command"

@@ -4,6 +4,7 @@
 
 #include "ringkv/text.h"
 #include "tools/common/home_path.h"
+#include "tools/formats/encoding.h"
 #include "tools/formats/row.h"
 #include "tools/kvctl/files/dump.h"
 #include "tools/kvctl/files/load.h"
@@ -41,7 +42,8 @@ void add_read_flags(CLI::App& load, ReadOptions& read) {
                   "jsonl, json, csv, tsv, consul or etcd (default: by the extension, or else by the content)")
       ->type_name("FORMAT");
   add_file_choice(load, "--encoding", read.encoding, parse_encoding,
-                  "utf-8, utf-16 or windows-1252 (default: by the byte order mark, or else utf-8)")
+                  "The encoding of a file without a byte order mark, such as windows-1252, latin1, utf-16le, "
+                  "shift_jis, gbk or koi8-r (default: utf-8)")
       ->type_name("ENCODING");
   add_file_text(load, "--key-field", read.key_field,
                 "The JSON field with the key, or the column by name or by number from 1 (default: key, or "

@@ -20,6 +20,13 @@ constexpr size_t kFaultsInOneMessageMax = 5;
 
 std::string input_name(const LoadVerb& verb) { return verb.file == "-" ? "standard input" : verb.file; }
 
+// UTF-16 in the wrong byte order is valid text, so only the reader of the format fails.
+std::string byte_order_hint(const LoadVerb& verb) {
+  const std::string encoding = lower_case(verb.read.encoding.value_or(""));
+  if (encoding != "utf-16" && encoding != "utf16") return "";
+  return "; big-endian text without a byte order mark needs --encoding utf-16be";
+}
+
 // A load can be resumed only with the flags that it began with. Without any, the checksum is that of
 // release 0.1.0, so its progress files stay valid.
 uint64_t checksum_of_flags(const LoadVerb& verb) {
@@ -28,7 +35,7 @@ uint64_t checksum_of_flags(const LoadVerb& verb) {
   const auto number = [](const auto& flag) { return flag ? std::to_string(static_cast<int>(*flag)) : ""; };
   std::string flags;
   for (const std::string& flag :
-       {number(read.format), number(read.encoding), number(read.header), number(read.delimiter),
+       {number(read.format), read.encoding.value_or(""), number(read.header), number(read.delimiter),
         read.key_field, read.value_field, std::string(read.whole_line ? "whole" : ""), verb.key_prefix,
         verb.ttl ? duration_text(*verb.ttl) : ""})
     flags += flag + '\0';
@@ -77,7 +84,10 @@ Result<std::unique_ptr<LoadInput>> LoadInput::open(const LoadVerb& verb, const S
   if (file.is_same_file(verb.rejected))
     return invalid_argument("--rejected names the file that is loaded; give it another file");
   Result<OpenedRows> rows = open_rows(*std::move(source), verb.file, verb.read);
-  if (!rows.ok()) return Status(rows.status().code(), input_name(verb) + ": " + rows.status().message());
+  if (!rows.ok()) {
+    return Status(rows.status().code(),
+                  input_name(verb) + ": " + rows.status().message() + byte_order_hint(verb));
+  }
   return std::make_unique<LoadInput>(verb, file, *std::move(rows), clock);
 }
 
@@ -227,7 +237,7 @@ Status LoadInput::check_some_row_was_good() const {
   }
   return {waiting_.front().why.code(), name_ + ": no row can be loaded (0 stored, " +
                                            std::to_string(refused_) + " refused) from " +
-                                           rows_.reader->description() + faults};
+                                           rows_.reader->description() + faults + byte_order_hint(verb_)};
 }
 
 Status LoadInput::report() {
