@@ -24,6 +24,7 @@ class Layouts(FileCase):
             "marks": "".join("\ufeff" + line for line in LINES.splitlines(True)),
             "one line": LINES.replace("\n", ""), "commas": LINES.replace("\n", ",\n"),
             "array": json.dumps(ENCODED), "pretty array": json.dumps(ENCODED, indent=2),
+            "pretty array with CRLF": json.dumps(ENCODED, indent=2).replace("\n", "\r\n"),
             "pretty objects": "\n".join(json.dumps(one, indent=2) for one in ENCODED),
             "capitals": LINES.replace("key_b64", "KEY_B64").replace("value_b64", "Value_B64"),
             "unpadded and URL-safe": LINES.replace("=", "").replace("+", "-").replace("/", "_"),

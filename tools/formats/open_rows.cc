@@ -105,7 +105,7 @@ bool is_json_file(std::string_view head, std::optional<FileFormat> named, const 
   if (named && is_table(*named)) return begins_like_json(head);
   const std::string_view text = without_blanks(head);
   return named || text.empty() || text.starts_with('{') || text.starts_with("[\n") ||
-         has_json_line(head, "\":");
+         text.starts_with("[\r") || has_json_line(head, "\":");
 }
 
 }  // namespace
