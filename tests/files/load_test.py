@@ -242,7 +242,7 @@ class BucketTtl(FileCase):
 
 
 class MemberDown(unittest.TestCase):
-    def test_expiry_times_are_loaded_although_the_first_import_must_wait(self):
+    def test_the_first_import_of_a_cluster_keeps_its_expiry_times(self):
         later_ms = int(time.time() * 1000) + 3_600_000
         with Cluster(3) as cluster:
             node = cluster["n1"]
@@ -250,21 +250,18 @@ class MemberDown(unittest.TestCase):
             cluster["n3"].end()
             for survivor in cluster.live():
                 survivor.end()
-                survivor.start()  # It forgets which features n3 has.
+                survivor.start()  # It has not heard from n3 since then.
             cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
             answer = node.kvctl("load", "-", stdin=json_lines({"key": "k", "value": "v",
                                                                "expires_at_ms": later_ms}).encode())
             self.assertEqual(answer.returncode, DONE, answer.stderr)
-            self.assertIn(b"puts with a ttl", answer.stderr)
-            self.assertAlmostEqual(json.loads(node.kvctl("dump").stdout)["expires_at_ms"], later_ms, delta=60_000)
+            self.assertEqual(json.loads(node.kvctl("dump").stdout)["expires_at_ms"], later_ms)
 
             self.assertEqual(node.kvctl("bucket", "create", "short", "--ttl", "1h").returncode, DONE)
             answer = node.kvctl("--bucket", "short", "load", "-",
                                 stdin=json_lines({"key": "never", "value": "v", "expires_at_ms": 0}).encode())
-            self.assertIn(b"puts with a ttl", answer.stderr)
-            ninety_years_ms = 90 * 365 * 86_400_000
-            self.assertGreater(json.loads(node.kvctl("--bucket", "short", "dump").stdout)["expires_at_ms"],
-                               later_ms + ninety_years_ms)
+            self.assertEqual(answer.returncode, DONE, answer.stderr)
+            self.assertEqual(json.loads(node.kvctl("--bucket", "short", "dump").stdout)["expires_at_ms"], 0)
 
 
 class QuietPipe(unittest.TestCase):

@@ -71,6 +71,27 @@ bool loses_majority(const SiteLayout& layout) {
   return layout.fate == SiteLayout::Fate::kDies && 2 * fated >= layout.first_members;
 }
 
+TEST(Simulation, CreatesTheConsistentBucketAlthoughAMemberIsGoneForGood) {
+  size_t gone_members = 0;
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
+    SimulationSettings settings{.seed = seed, .consistent = true};
+    settings.faults.gone = std::chrono::milliseconds(1);
+    SimulatedRing ring(settings);
+    ring.found();
+
+    ring.nemesis().strike_members();
+    ring.pass(std::chrono::milliseconds(5));
+    for (const auto& node : ring.nodes()) {
+      if (node->running()) node->kill();
+    }
+    ring.pass(seconds(40));
+
+    EXPECT_TRUE(ring.workload().ready()) << "seed " << seed;
+    gone_members += ring.gone().size();
+  }
+  EXPECT_GT(gone_members, 0U);
+}
+
 TEST(Simulation, ForcesTheRingAgainIfACrashHasLostIt) {
   SimulationSettings settings{.seed = 1, .sites = true};
   settings.layout = "3+3";
