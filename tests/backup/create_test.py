@@ -437,7 +437,7 @@ class Roles(BackupCase):
 
 
 class WithoutFingerprints(BackupCase):
-    """A token for one bucket may not read fingerprints, so it gets the formats of a cluster with older members."""
+    """A token for one bucket may not read fingerprints, so its backups have the earlier formats."""
 
     def setUp(self):
         super().setUp()

@@ -1,14 +1,11 @@
-"""The programs in releases/ were written for earlier releases. They must compile and run with today's clients."""
-import contextlib
+"""The programs in releases/ were written for the previous release. They must compile and run with today's clients."""
 import pathlib
 import unittest
-from collections.abc import Iterator
 
 from projects import CLIENTS, HERE, output_of, program_of, project_of
-from processes import NODE_MODULES, Cluster, Node
+from processes import NODE_MODULES, Cluster
 
 RELEASES = sorted(path.name for path in (HERE / "releases").iterdir() if path.is_dir())
-WITHOUT_CREDENTIALS = ("0.4.0", "0.5.0")  # Their clients can't read a credentials file.
 
 
 def compiled(release: str, client: str) -> list[str | pathlib.Path]:
@@ -24,22 +21,13 @@ def compiled(release: str, client: str) -> list[str | pathlib.Path]:
     return ["node", file.with_suffix(".js")]
 
 
-@contextlib.contextmanager
-def node_for(release: str) -> Iterator[dict[str, str]]:
-    """Starts a node, and yields the environment variables through which the release's program finds it."""
-    if release in WITHOUT_CREDENTIALS:
-        with Node("--partitions", "16", http=True) as node:
-            yield {"RINGKV_URL": node.url}
-    else:
-        with Cluster(1, ("--partitions", "16", "--replicas", "1"), spare=0, http=True, tls=True) as cluster:
-            yield {"RINGKV_URL": cluster["n1"].url, "RINGKV_CREDENTIALS": str(cluster.credentials)}
-
-
 class Releases(unittest.TestCase):
     def run_programs(self, client: str) -> None:
         self.assertTrue(RELEASES)
         for release in RELEASES:
-            with self.subTest(release), node_for(release) as variables:
+            cluster = Cluster(1, ("--partitions", "16", "--replicas", "1"), spare=0, http=True, tls=True)
+            with self.subTest(release), cluster:
+                variables = {"RINGKV_URL": cluster["n1"].url, "RINGKV_CREDENTIALS": str(cluster.credentials)}
                 self.assertEqual(output_of(*compiled(release, client), **variables), "done\n")
 
     @unittest.skipUnless("typescript" in CLIENTS, "RINGKV_CLIENTS leaves it out")

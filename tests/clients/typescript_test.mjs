@@ -226,7 +226,7 @@ await test("a scan resumes within its first page", async () => {
   assert.deepEqual((await resumed.next()).value?.key, (await scan.next()).value?.key);
 });
 
-await test("the bounds in ScanOptions have the type of a key, as in release 0.4.0", async () => {
+await test("the bounds in ScanOptions have the type of a key", async () => {
   /** @type {(options: import("ringkv").ScanOptions) => Promise<unknown>} */
   const putAtStart = (options) => db.put(options.start ?? "bounds/", "");
   const range = { start: "bounds/a" };

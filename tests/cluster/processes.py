@@ -106,7 +106,7 @@ class Node:
         self.resp_address = self.resp if resp is not True else None
         self.credentials = credentials
         self.url = self.url_of(self.http) if http and http is not True else None  # With port 0, `ready` tells it.
-        # No other cluster knows a test's ports. This is a variable because release 0.1.0 has no such flag.
+        # No other cluster knows a test's ports. This is a variable, so that a test's flag can override it.
         self.variables = {"RINGKV_BOOTSTRAP_WAIT": "0s"}
         self.process = None
         self.address = None  # of its clients

@@ -11,5 +11,3 @@ foreach(test IN LISTS http_tests)
   set_tests_properties(http.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT
     "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
-# With --long it may have to build release 0.1.0.
-set_tests_properties(http.metrics PROPERTIES TIMEOUT 1800)

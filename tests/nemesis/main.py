@@ -76,9 +76,8 @@ def parse_arguments() -> argparse.Namespace:
                         metavar="LIST", help=f"Make one node at a time sick, and check that no request fails after "
                         f"{GRACE_S} s. Give all, or some of {', '.join(SICKNESSES)}. Each comes at least once")
     parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
-                        metavar="LIST", help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all; "
-                        "with --old-node, all but transfers and mirrors, which need 0.4.0). indexes never runs with "
-                        "--old-node")
+                        metavar="LIST", help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all)",
+                        default=list(WORKLOADS))
     parser.add_argument("--slowdown", type=lambda text: number_up_to(SLOWDOWN_MAX, text), default=1, metavar="F",
                         help=f"Multiplies the clients' pauses, up to {SLOWDOWN_MAX} (default: 1)")
     parser.add_argument("--conflict", choices=("consistent", "lww"), default="consistent",
@@ -97,18 +96,11 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--plant", metavar="NAME",
                         help="Run nodes with a deliberate bug, to see the check fail; kvsim --plant list names them")
     parser.add_argument("--old-node", metavar="KVNODE", type=lambda path: pathlib.Path(path).resolve(),
-                        help="Run n2 and n4 with this kvnode of an earlier release, from 0.3.0 on")
+                        help="Run n2 and n4 with this kvnode of the previous release")
     parser.add_argument("--version", action="store_true", help="Print the commit and exit")
     arguments = parser.parse_args()
     if arguments.plot and (arguments.plot.is_dir() or not os.access(arguments.plot.parent, os.W_OK)):
         parser.error(f"cannot write {arguments.plot}")
-    if not arguments.workloads:
-        arguments.workloads = [name for name in WORKLOADS
-                               if name not in ("transfers", "mirrors") or not arguments.old_node]
-    if arguments.old_node:
-        arguments.workloads = [name for name in arguments.workloads if name != "indexes"]
-        if not arguments.workloads:
-            parser.error("indexes need the present release on every node; leave out --old-node")
     if arguments.conflict == "lww" and "locks" in arguments.workloads:
         parser.error("locks need a consistent bucket; give --workloads registers")
     try:

@@ -89,7 +89,6 @@ class Runs(unittest.TestCase):
                              (("--sick", "kill"), "no sickness 'kill'"),
                              (("--sick", "all", "--faults", "kill"), "not allowed with"),
                              (("--sites", "2", "--nodes", "5"), "at least 6 nodes"),
-                             (("--workloads", "indexes", "--old-node", "kvnode"), "indexes need the present release"),
                              (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
             self.assertEqual(run.returncode, 2)

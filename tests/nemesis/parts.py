@@ -253,9 +253,8 @@ class TransfersPart(Part):
     def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
         port, = opened_in(opened, [NativeTransferPort(cluster)])
         wait_until(lambda: self._work.audit(port)["outcome"] == "ok", "the last read of the accounts and the ledger")
-        if not self._settings.old_node:
-            wait_until(lambda: self._backups.back_up(cluster["n1"]), "a backup of one moment", SETTLE_S)
-            self._backups.check_chain(cluster["n1"])
+        wait_until(lambda: self._backups.back_up(cluster["n1"]), "a backup of one moment", SETTLE_S)
+        self._backups.check_chain(cluster["n1"])
         self._restored = self._backups.restore_all()
 
     def judge(self, episodes: list[Episode]) -> str:

@@ -9,8 +9,6 @@ foreach(test IN LISTS redis_tests)
   set_tests_properties(redis.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT
     "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
-# With --long it may have to build release 0.3.0.
-set_tests_properties(redis.sentinel PROPERTIES TIMEOUT 1800)
 
 # The kvnode that RINGKV_LUA=OFF gives. The linker takes nothing from a static library that is already defined.
 add_executable(kvnode_without_lua $<TARGET_OBJECTS:kvnode>)

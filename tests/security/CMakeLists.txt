@@ -7,5 +7,3 @@ foreach(test IN LISTS security_tests)
   set_tests_properties(security.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT
     "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
-# With --long it may have to build release 0.1.0.
-set_tests_properties(security.kvctl PROPERTIES TIMEOUT 1800)

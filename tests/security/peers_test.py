@@ -41,7 +41,6 @@ class Peers(SecurityCase):
 
     def test_a_plain_greeting_is_told_to_use_tls(self):
         with Connection(self.n1.peer_address) as connection:
-            # Nodes of release 0.2.0 look for these words.
             self.assertRegex(connection.greet_as_peer(self.n2.identity(), self.n1.identity()), "^the cluster uses TLS")
 
     def test_a_stranger_is_not_believed_for_claiming_a_later_ring(self):
