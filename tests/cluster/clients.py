@@ -126,6 +126,14 @@ class Clients:
         self.process.stdout.close()
 
 
+def values_read(node, keys, r=0):
+    """key -> its values, by one get each. A kvctl for each key would take many times as long."""
+    with Clients(through(node)) as (client,):
+        answers = {key: client.get(key, r) for key in keys}
+    assert all(answer.ok for answer in answers.values()), {key: one for key, one in answers.items() if not one.ok}
+    return {key: answer.values for key, answer in answers.items()}
+
+
 class Load:
     """One thread a client, each with turns at its own pace until the end; a context manager. What goes wrong is told by
     check(), and at the end."""

@@ -1,4 +1,5 @@
 """Several real nodes: how they become one cluster and stay one, and what clients see of it while nodes come and go."""
+import concurrent.futures
 import json
 import os
 import re
@@ -10,14 +11,14 @@ import unittest
 
 from processes import (DONE, FAILED, FORBIDDEN, LONG, LONG_TIMEOUT, UNKNOWN, WRONG_USE, Cluster, ClusterTool, Node,
                        free_ports, kvctl, wait_until)
+from restarts_test import KEYS, put_all
 
-KEYS = [f"key:{i}" for i in range(60)]
 
-
-def put_all(node, value, keys=KEYS):
-    for key in keys:
-        answer = node.kvctl("put", key, value + key)
-        assert answer.returncode == DONE, (key, answer.stderr)
+def get_at_once(address, keys):
+    """key -> kvctl's answer. A get that is refused mostly waits, so several of them run together."""
+    # The simulator's AnswerTimes tests bound how long a refusal takes.
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        return dict(zip(keys, pool.map(lambda key: kvctl("--node", address, "get", key, *LONG_TIMEOUT), keys)))
 
 
 def owners_of(node, key):
@@ -182,19 +183,18 @@ class Tool(ClusterTool):
         self.tool("partition", "n1,n2/n3,n4,n5")
         self.wait_seen(address["n1"], {**dict.fromkeys(one, "up"), **dict.fromkeys(other, "down")})
         self.wait_seen(address["n3"], {**dict.fromkeys(other, "up"), **dict.fromkeys(one, "down")})
-        written = 0
+        out_of_reach = {"n1": [], "n3": []}
         for key in KEYS:
             here, there = ("n1", "n3") if len(set(owners[key]) & set(one)) >= 2 else ("n3", "n1")
             for words in (("get", key), ("put", key, "during"), ("get", key)):
                 answer = kvctl("--node", address[here], *words)
                 self.assertEqual(answer.returncode, DONE, (key, here, answer.stderr))
             self.assertEqual(answer.stdout, b"during")
-            # The simulator's AnswerTimes tests bound how long this takes.
-            refused = kvctl("--node", address[there], "get", key, *LONG_TIMEOUT)
-            self.assertEqual(refused.returncode, FAILED, key)
-            self.assertIn(b"can't be reached", refused.stderr)
-            written += 1
-        self.assertEqual(written, len(KEYS))
+            out_of_reach[there].append(key)
+        for there, keys in out_of_reach.items():
+            for key, refused in get_at_once(address[there], keys).items():
+                self.assertEqual(refused.returncode, FAILED, key)
+                self.assertIn(b"can't be reached", refused.stderr)
 
         self.tool("heal")
         for node in address.values():
@@ -315,70 +315,6 @@ class Joining(unittest.TestCase):
         self.assertIn(nobody.encode(), answer.stderr)
 
 
-class Founder(unittest.TestCase):
-    def test_two_nodes_join_while_the_founder_dies(self):
-        cluster = Cluster(5)
-        self.addCleanup(cluster.__exit__)
-        for number in (1, 2, 3):
-            cluster.add(number).start()
-        joiners = [cluster.add(number).launch() for number in (4, 5)]
-        self.assertEqual(cluster["n1"].end(signal.SIGKILL), -signal.SIGKILL)
-        for joiner in joiners:
-            joiner.wait_ready()
-        cluster.wait_for({"n1": "down", "n2": "up", "n3": "up", "n4": "up", "n5": "up"})
-        cluster["n1"].start()
-        cluster.wait_all_up()
-        self.assertEqual(len(cluster.ring_digests()), 1)
-
-
-class Restart(unittest.TestCase):
-    # Row B23.
-    def test_a_node_that_comes_back_on_other_ports_is_one_member_with_a_new_address(self):
-        with Cluster(3) as cluster:
-            put_all(cluster["n1"], "v")
-            node = cluster["n3"]
-            before = cluster["n1"].json("ring")["digest"]
-            self.assertEqual(node.end(signal.SIGKILL), -signal.SIGKILL)
-            old = node.peer
-            node.peer, node.client = (f"127.0.0.1:{port}" for port in cluster.ports[6:8])
-            node.start()
-            for other in ("n1", "n2"):
-                def addresses():
-                    members = cluster[other].json("status")["members"]
-                    return [(m["state"], m["peer"], m["client"]) for m in members if m["name"] == "n3"]
-                wait_until(lambda: addresses() == [("up", node.peer, node.client)], f"n3's new address at {other}", 30)
-            self.assertNotEqual(old, node.peer)
-            self.assertEqual(cluster["n1"].json("ring")["digest"], before)
-            for key in KEYS:
-                self.assertEqual(node.kvctl("get", key).stdout, b"v" + key.encode())
-
-    def test_all_come_back_on_other_ports_and_the_founder_who_has_no_seeds_last(self):
-        with Cluster(3, spare=3) as cluster:
-            for node in cluster.nodes.values():
-                node.end(signal.SIGKILL)
-            for i, node in enumerate(cluster.nodes.values()):
-                node.peer, node.client = (f"127.0.0.1:{port}" for port in cluster.ports[6 + 2 * i:8 + 2 * i])
-            for name in ("n2", "n3"):
-                cluster[name].origin = ("--join", cluster.peers())
-                cluster[name].start()
-            cluster.wait_for({"n1": "down", "n2": "up", "n3": "up"})
-            cluster["n1"].start()
-            cluster.wait_all_up()
-
-    def test_all_nodes_killed_at_once_come_back_with_all_that_was_acknowledged(self):
-        with Cluster(3) as cluster:
-            put_all(cluster["n2"], "v")
-            before = cluster["n1"].kvctl("dump").stdout
-            for node in cluster.nodes.values():
-                node.process.kill()
-            for node in cluster.nodes.values():
-                node.process.wait(60)
-                node.start()
-            cluster.wait_all_up()
-            wait_until(lambda: cluster["n3"].kvctl("dump").stdout == before, "the same dump", 30)
-            self.assertEqual(len(before.splitlines()), len(KEYS))
-
-
 class Load(unittest.TestCase):
     # Row B117.
     def test_a_stop_under_load_loses_nothing_acknowledged(self):
@@ -422,9 +358,8 @@ class Load(unittest.TestCase):
             for name in ("n1", "n2", "n3", "n4"):
                 self.assertEqual(cluster[name].end(signal.SIGKILL), -signal.SIGKILL)
                 live.discard(name)
-                for key in KEYS[:20]:
-                    readable = len(live & set(owners[key])) >= 2
-                    self.check_get(survivor, key, readable)
+                for key, answer in get_at_once(survivor.address, KEYS[:20]).items():
+                    self.check_get(key, answer, readable=len(live & set(owners[key])) >= 2)
             self.assertIsNone(survivor.process.poll())
             for key in KEYS[:5]:
                 answer = survivor.kvctl("put", key, "x")
@@ -435,12 +370,11 @@ class Load(unittest.TestCase):
             for name in ("n1", "n2", "n3", "n4"):
                 cluster[name].start()
             cluster.wait_all_up()
-            for key in KEYS:
-                self.check_get(survivor, key, True)
+            for key, answer in get_at_once(survivor.address, KEYS).items():
+                self.check_get(key, answer, readable=True)
             put_all(survivor, "again ", KEYS[:5])
 
-    def check_get(self, node, key, readable):
-        answer = node.kvctl("get", key, *LONG_TIMEOUT)  # The simulator's AnswerTimes tests bound how long this takes.
+    def check_get(self, key, answer, readable):
         if readable:
             self.assertEqual((answer.returncode, answer.stdout), (DONE, b"v" + key.encode()), answer.stderr)
         else:

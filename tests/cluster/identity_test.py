@@ -5,8 +5,9 @@ import signal
 import time
 import unittest
 
+from clients import values_read
 from processes import (DONE, FAILED, FORBIDDEN, NOT_FOUND, WRONG_USE, Cluster, Node, change, dump, keys_seen, kvctl,
-                       plan, run, wait_joined, wait_until)
+                       local_copies, plan, run, wait_joined, wait_until)
 from topology_test import KEYS, load
 
 
@@ -226,14 +227,8 @@ class Force(unittest.TestCase):
 
     def held_by(self, nodes):
         """Keys of which any of these has a copy."""
-        held = set()
-        for number in range(KEYS):
-            key = f"key:{number}"
-            for node in nodes:
-                if json.loads(node.kvctl("--json", "local-get", node.name, key).stdout)["found"]:
-                    held.add(key)
-                    break
-        return held
+        keys = [f"key:{number}" for number in range(KEYS)]
+        return {key for node in nodes for key, copy in local_copies(node, node.name, keys).items() if copy["found"]}
 
     def test_a_majority_goes_on_without_two_owners_of_a_key(self):
         with Cluster(5, flags=("--partitions", "256")) as cluster:
@@ -251,7 +246,7 @@ class Force(unittest.TestCase):
             self.assertEqual(len(dump(n1)), KEYS)
 
     def test_what_is_left_goes_on_without_the_lost(self):
-        with Cluster(5, flags=("--partitions", "256")) as cluster:
+        with Cluster(5, flags=("--partitions", "256"), http=True) as cluster:
             n1, n2 = cluster["n1"], cluster["n2"]
             load(n1)
             self.assertEqual(n1.kvctl("wait", "converged").returncode, DONE)
@@ -290,8 +285,7 @@ class Force(unittest.TestCase):
             self.assertEqual(n2.kvctl("plan", "commit").returncode, DONE)
             wait_joined(n1)
             self.assertEqual({m["name"] for m in n1.json("ring")["members"]}, {"n1", "n2"})
-            for key in sorted(live):
-                self.assertEqual(n2.kvctl("get", key).stdout, b"value", key)
+            self.assertEqual(values_read(n2, live), dict.fromkeys(live, ("value",)))
             self.assertEqual(keys_seen(n1), len(live))
             lost = next(f"key:{i}" for i in range(KEYS) if f"key:{i}" not in live)
             self.assertEqual(n1.kvctl("get", lost).returncode, NOT_FOUND)
@@ -326,8 +320,8 @@ class Force(unittest.TestCase):
             self.assertEqual(n1.kvctl("plan", "commit").returncode, DONE)
             wait_joined(n1)
             cluster.wait_for({"n1": "up", "n2": "up"})
-            for number in range(200):
-                self.assertEqual(n2.kvctl("get", f"key:{number}").stdout, b"value")
+            keys = [f"key:{number}" for number in range(200)]
+            self.assertEqual(values_read(n2, keys), dict.fromkeys(keys, ("value",)))
             owners_all_hold(self, cluster, 200)
 
     def test_a_lost_one_that_ran_all_the_time_serves_no_more(self):

@@ -4,6 +4,7 @@ import base64
 import collections
 import contextlib
 import hashlib
+import http.client
 import itertools
 import json
 import os
@@ -17,6 +18,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+import urllib.parse
 
 ROOT = pathlib.Path(__file__).parents[2]
 # `tools/test --packaged` sets the first variable, because ctest sets the second.
@@ -40,11 +42,13 @@ def need_preloading():
 
 
 def wait_until(condition, what, seconds=WAIT_S):
-    deadline = time.monotonic() + seconds
+    """Most conditions start a process, so a long wait asks less often. A pause adds at most 2 % to such a wait."""
+    begun = time.monotonic()
     while not condition():
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begun
+        if waited > seconds:
             raise AssertionError(f"waited {seconds} s for {what}")
-        time.sleep(0.02)
+        time.sleep(max(0.02, waited / 50))
 
 
 PORTS = range(10_000, 30_000)  # The kernel picks ports for outgoing connections and for port 0 from 32768 on.
@@ -366,6 +370,18 @@ def keys_seen(node, *flags):
     return len(set(answer.stdout.splitlines()))
 
 
+def local_copies(asked, name, keys):
+    """key -> what `kvctl --json local-get NAME KEY` shows. The HTTP port of `asked` saves a process for each key."""
+    copies = {}
+    with contextlib.closing(http.client.HTTPConnection(asked.http, timeout=WAIT_S)) as connection:
+        for key in keys:
+            connection.request("GET", f"/v1/local/{urllib.parse.quote(key)}?node={name}")
+            answer = connection.getresponse()
+            copies[key] = json.load(answer)
+            assert answer.status == 200, (key, copies[key])
+    return copies
+
+
 def statistic(asked, node, name):
     return asked.json("stats", node.name)[name]
 
@@ -532,6 +548,8 @@ def clean_environment():
 class ClusterTool(unittest.TestCase):
     """tools/cluster in a directory of its own."""
 
+    known_nodes = None  # `env` is slow, and only another verb can change what it prints.
+
     def setUp(self):
         self.scratch = tempfile.TemporaryDirectory()
         self.directory = pathlib.Path(self.scratch.name) / "cluster"
@@ -543,6 +561,7 @@ class ClusterTool(unittest.TestCase):
 
     # That it returns at all shows that nodes hold none of the caller's descriptors: the pipes would stay open.
     def tool(self, verb, *words, code=0):
+        self.known_nodes = None
         answer = subprocess.run([ROOT / "tools/cluster", verb, "--dir", self.directory, *words], capture_output=True,
                                 text=True, timeout=120, env={**clean_environment(), "RINGKV_BIN": str(BIN)})
         if code is not None:
@@ -554,7 +573,9 @@ class ClusterTool(unittest.TestCase):
 
     def nodes(self):
         """HOST:PORT,… of all that serve clients, as `env` prints it."""
-        return self.tool("env").stdout.splitlines()[0].removeprefix("export RINGKV_NODE=")
+        if not self.known_nodes:
+            self.known_nodes = self.tool("env").stdout.splitlines()[0].removeprefix("export RINGKV_NODE=")
+        return self.known_nodes
 
     def ctl(self, *words, code=0):
         answer = kvctl("--node", self.nodes(), *words, timeout=120)

@@ -9,8 +9,8 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed, through, wait
 from processes import (DONE, DROPPED_AT_ONCE, FAILED, FORBIDDEN, HINTS_OFF, LONG, Cluster, Placement, change, dump,
-                       load, members, plan, slow, statistic, transfers_held_back, wait_copies, wait_hints_drained,
-                       wait_joined, wait_placed, wait_until)
+                       load, local_copies, members, plan, slow, statistic, transfers_held_back, wait_copies,
+                       wait_hints_drained, wait_joined, wait_placed, wait_until)
 
 VALUE = "v" * 500
 ROUNDS_ONLY_TO_MOVE = ("--anti-entropy-interval", "1h")  # they begin with each epoch
@@ -74,7 +74,7 @@ class Replaced(unittest.TestCase):
     # Row B38: what was kept for the dead one.
     def test_a_node_in_the_place_of_a_dead_one_has_all_that_was_kept_for_it(self):
         before, hinted = pairs(500), pairs(5000, "hinted")
-        with Cluster(5, flags=(*DROPPED_AT_ONCE, *ROUNDS_ONLY_TO_MOVE)) as cluster:
+        with Cluster(5, flags=(*DROPPED_AT_ONCE, *ROUNDS_ONLY_TO_MOVE), http=True) as cluster:
             n1 = cluster["n1"]
             load(n1, before.items())
             kill(cluster, "n3")
@@ -86,8 +86,8 @@ class Replaced(unittest.TestCase):
             placement = Placement(n1)
             owned = [key for key in hinted if "n6" in placement.owners(key)]
             self.assertGreaterEqual(statistic(n1, n6, "store.keys"), len(owned))
-            for key in owned[::25]:
-                self.assertTrue(n1.json("local-get", "n6", key)["found"], key)
+            for key, copy in local_copies(n1, "n6", owned[::25]).items():
+                self.assertTrue(copy["found"], key)
             wait_hints_drained(n1)
             cluster.forget("n3")
             wait_placed(cluster, before | hinted)
@@ -95,7 +95,7 @@ class Replaced(unittest.TestCase):
     # Row B70: neither hints nor rounds would bring it what it missed.
     def test_writes_while_a_node_takes_a_place_reach_it(self):
         before = pairs(3000)
-        with Cluster(5, flags=(*HINTS_OFF, *ROUNDS_ONLY_TO_MOVE)) as cluster:
+        with Cluster(5, flags=(*HINTS_OFF, *ROUNDS_ONLY_TO_MOVE), http=True) as cluster:
             n1 = cluster["n1"]
             load(n1, before.items())
             kill(cluster, "n3")
@@ -112,13 +112,11 @@ class Replaced(unittest.TestCase):
             writes.check_no_failures()
             kept = check_all_there(n1, before, writes)
             placement = Placement(n1)
-            for key, acked in writes.acked.items():
-                if "n6" not in placement.owners(key):
-                    continue
-                versions = n1.json("local-get", "n6", key)["versions"]
-                values = [int(base64.b64decode(version["value_b64"])) for version in versions]
+            owned = [key for key in writes.acked if "n6" in placement.owners(key)]
+            for key, copy in local_copies(n1, "n6", owned).items():
+                values = [int(base64.b64decode(version["value_b64"])) for version in copy["versions"]]
                 self.assertEqual(len(values), 1, key)
-                self.assertGreaterEqual(values[0], acked, key)
+                self.assertGreaterEqual(values[0], writes.acked[key], key)
             self.assertTrue(begun)
             wait_copies(n1, kept)
 
