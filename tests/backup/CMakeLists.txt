@@ -8,3 +8,4 @@ foreach(test IN LISTS backup_tests)
   set_tests_properties(backup.${name} PROPERTIES TIMEOUT 900
     ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
+set_tests_properties(backup.create backup.moment backup.repository backup.restore PROPERTIES COST 200)

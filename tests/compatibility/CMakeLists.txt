@@ -18,8 +18,13 @@ foreach(name ${with_fixtures} ${with_old_programs})
   set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT "${environment}")
   if(name IN_LIST with_old_programs)
     set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 5400 RESOURCE_LOCK old_release)
+  else()
+    set_property(GLOBAL APPEND PROPERTY RINGKV_FIXTURE_SUITES compatibility.${name})
   endif()
 endforeach()
+# These wait half a minute for the nodes' background work, so they start early.
+set_tests_properties(compatibility.release_0_6 compatibility.release_0_7 compatibility.closed_boots
+  compatibility.due_queues PROPERTIES COST 50)
 
 # It only has to compile.
 add_library(public_addresses OBJECT addresses.cc)

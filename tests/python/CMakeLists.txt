@@ -13,3 +13,4 @@ foreach(test IN LISTS python_tests)
 endforeach()
 # With --long it compiles the library.
 set_tests_properties(python.install PROPERTIES TIMEOUT 3600)
+set_tests_properties(python.shared python.growing PROPERTIES COST 50)

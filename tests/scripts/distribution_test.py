@@ -69,6 +69,15 @@ class Distributions(unittest.TestCase):
         self.assertRegex(answer.stderr, r"(?m)^install .* make ")
         self.assertNotRegex(answer.stderr, "gtest|benchmark")
 
+    def test_the_plain_tests_add_only_a_few_packages(self):
+        def installed_for(*group):
+            answer = self.with_programs({}, "tools/install-packages", *group)
+            self.assertEqual(answer.returncode, 0, answer.stderr)
+            return set(re.search(r"(?m)^install (.*)", answer.stderr)[1].split())
+
+        self.assertEqual(installed_for("plain-tests") - installed_for(),
+                         {"libgtest-dev", "libgmock-dev", "python3", "restic", "xz-utils", "zstd"})
+
 
 class Configuration(unittest.TestCase):
     def test_the_quickstart_needs_no_test_library_and_no_cmake_package_of_rocksdb(self):

@@ -54,12 +54,18 @@ class RunTests(unittest.TestCase):
     def setUp(self):
         self.build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
-    def add_suite(self, name, program, timeout=300):
+    def add_suite(self, name, program, timeout=300, plain=True):
         script = self.build / f"{name}.py"
         script.write_text(program)
-        self.add_command(name, f'"{sys.executable}" "{script}" -v', timeout)
+        self.add_command(name, f'"{sys.executable}" "{script}" -v', timeout, plain)
 
-    def add_command(self, name, command, timeout=300):
+    def add_to_plain_run(self, name):
+        with open(self.build / "plain_suites.txt", "a") as file:
+            print(name, file=file)
+
+    def add_command(self, name, command, timeout=300, plain=True):
+        if plain:
+            self.add_to_plain_run(name)
         with open(self.build / "CTestTestfile.cmake", "a") as file:
             file.write(f"add_test({name} {command})\nset_tests_properties({name} PROPERTIES TIMEOUT {timeout})\n")
 
@@ -77,14 +83,30 @@ class RunTests(unittest.TestCase):
         self.add_suite("base", f"print({GOOGLETEST_OUTPUT!r}); exit(1)")
         self.assertIn("failed: base: Sizes/Ring.Grows/1\n1 skipped\n", self.assert_ends_with("4 passed, 2 failed"))
 
-    def test_repetition_runs_with_all_or_by_name_and_is_listed_otherwise(self):
+    def test_a_suite_beyond_the_plain_run_needs_all_or_its_name(self):
         self.add_suite("cluster.one", "print('ok')")
-        self.add_suite("cluster.soak", "print('[  PASSED  ] 10 tests.')")
+        self.add_suite("cluster.soak", "print('[  PASSED  ] 10 tests.')", plain=False)
         for names in ([], ["cluster"]):
-            self.assertIn("  soaks: cluster.soak\n1 passed", self.assert_ends_with("1 passed, 0 failed", *names))
-        self.assertNotIn("left out", self.assert_ends_with("11 passed, 0 failed", "--all"))
+            self.assertIn("Suites left to it: 1\n1 passed", self.assert_ends_with("1 passed, 0 failed", *names))
+        self.assertNotIn("left to it", self.assert_ends_with("11 passed, 0 failed", "--all"))
         self.assert_ends_with("11 passed, 0 failed", "cluster", "cluster.soak")
         self.assert_ends_with("10 passed, 0 failed", "cluster.so")
+
+    def test_the_chosen_suites_are_listed_without_being_run(self):
+        self.add_suite("cluster.one", "exit(1)")
+        self.add_suite("cluster.soak", "exit(1)", plain=False)
+        for words, listed in (((), "cluster.one\n"), (("cluster.soak",), "cluster.soak\n"),
+                              (("--all",), "cluster.one\ncluster.soak\n")):
+            run = self.run_tests("--list", *words)
+            self.assertEqual((run.returncode, run.stdout), (0, listed))
+
+    def test_a_missing_suite_of_the_plain_run_fails_every_run(self):
+        self.add_suite("base", "print('ok')")
+        self.add_to_plain_run("cluster.renamed")
+        for words in ((), ("--all",), ("base",)):
+            run = self.run_tests(*words)
+            self.assertEqual(run.returncode, 2)
+            self.assertIn("PlainRun.cmake names suites that don't exist: cluster.renamed", run.stdout)
 
     def test_the_ten_slowest_suites_are_listed(self):
         for number in range(12):

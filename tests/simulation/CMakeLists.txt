@@ -1,5 +1,5 @@
 ringkv_test(simulation HEADERS ringkv_node_test_headers LIBRARIES ringkv_simulation)
-set_tests_properties(simulation PROPERTIES TIMEOUT ${low_priority_timeout})
+set_tests_properties(simulation PROPERTIES TIMEOUT ${low_priority_timeout} COST 300)
 # The example of a workload of one's own. Disks stay where they are: of what only lost ones had nothing is owed.
 add_executable(shopping_carts shopping_carts/shopping_carts.cc)
 target_link_libraries(shopping_carts PRIVATE ringkv_simulation)
@@ -76,3 +76,4 @@ add_test(NAME simulation_plants COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plan
 add_test(NAME simulation_plant_switch COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/plants_test.py -v Switch)
 set_tests_properties(simulation_plants simulation_plant_switch PROPERTIES TIMEOUT ${low_priority_timeout}
   ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+set_tests_properties(simulation_plants PROPERTIES COST 300)

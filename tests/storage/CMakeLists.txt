@@ -1,1 +1,2 @@
 ringkv_test(storage)
+set_tests_properties(storage PROPERTIES COST 200)

@@ -24,12 +24,7 @@ from sanitizer_reports import SanitizerReports
 # for real disks and threads, and would starve at a low priority.
 DETERMINISTIC = re.compile(r"layering|dynamo_paper|util|base|wire|gossip|replication|ringlab|planted"
                            r"|instructions|simulation(_.*)?|scripts\..*")
-# These suites repeat what others check once. They run with --all, or when they are asked for by name.
-REPETITION = {
-    "the search for planted faults": ("planted", "simulation_plants"),
-    "benchmarks": ("instructions",),
-    "soaks": ("cluster.soak", "cluster.flapping"),
-}
+PLAIN_SUITES = "plain_suites.txt"  # tests/PlainRun.cmake writes it into the build directory.
 # A build with a sanitizer leaves these suites out, unless they are asked for by name.
 SLOW_WITH_SANITIZER = re.compile(r"layering|ringlab|planted|simulation_plants|scripts\..*|http\.console.*"
                                  r"|cluster\.(cluster|converge|identity|soak)")
@@ -126,11 +121,18 @@ def show(text: str) -> None:
     print(text, end="", flush=True)
 
 
-def list_suites(build: Path, prefixes: Sequence[str]) -> list[str]:
+def list_suites(build: Path) -> list[str]:
     listed = subprocess.run(["ctest", "--test-dir", str(build), "--show-only=json-v1"], stdout=subprocess.PIPE,
                             text=True, check=True).stdout
-    names = [test["name"] for test in json.loads(listed)["tests"]]
-    return [name for name in names if not prefixes or name.startswith(tuple(prefixes))]
+    return [test["name"] for test in json.loads(listed)["tests"]]
+
+
+def wrong_name(existing: Sequence[str], plain: set[str], prefixes: Sequence[str]) -> str | None:
+    if missing := plain.difference(existing):
+        return f"tests/PlainRun.cmake names suites that don't exist: {' '.join(sorted(missing))}"
+    if unknown := [prefix for prefix in prefixes if not any(name.startswith(prefix) for name in existing)]:
+        return f"no suite matches '{' '.join(unknown)}'. The suites are: {' '.join(existing)}"
+    return None
 
 
 def not_asked_for(optional: set[str], suites: Sequence[str], prefixes: Sequence[str]) -> set[str]:
@@ -143,14 +145,6 @@ def needless_with(sanitizer: str, suites: Sequence[str]) -> set[str]:
     """The code under test in a deterministic suite has only one thread."""
     return {name for name in suites if SLOW_WITH_SANITIZER.fullmatch(name)
             or (sanitizer == "thread" and DETERMINISTIC.fullmatch(name))}
-
-
-def show_left_out(left_out: set[str]) -> None:
-    print("`tools/test --all` also runs what this run left out:")
-    print("  further seeds, and the benchmark and soak cases of other suites")
-    for kind, names in REPETITION.items():
-        if left_out.intersection(names):
-            print(f"  {kind}: {' '.join(name for name in names if name in left_out)}")
 
 
 def show_slowest(seconds: dict[str, float]) -> None:
@@ -214,22 +208,27 @@ def main() -> int:
     parser.add_argument("build", type=Path, help="a build directory")
     parser.add_argument("names", nargs="*", help="run only the suites whose names begin with one of these")
     parser.add_argument("--serial", action="store_true", help="give each real-time suite the whole machine")
-    parser.add_argument("--all", action="store_true", help="also run further seeds, and the suites that only repeat")
+    parser.add_argument("--all", action="store_true", help="run every suite, with further seeds")
+    parser.add_argument("--list", action="store_true", help="print the chosen suites instead of running them")
     parser.add_argument("--sanitizer", choices=("address", "thread"), help="leave out what is too slow with it")
     arguments = parser.parse_intermixed_args()
 
     build = arguments.build.resolve()
-    suites = list_suites(build, arguments.names)
-    unknown = [name for name in arguments.names if not any(suite.startswith(name) for suite in suites)]
-    if unknown or not suites:
-        print(f"tools/test: no suite matches '{' '.join(unknown)}'. The suites are: {' '.join(list_suites(build, []))}",
-              file=sys.stderr)
+    existing = list_suites(build)
+    plain = set((build / PLAIN_SUITES).read_text().split())
+    if problem := wrong_name(existing, plain, arguments.names):
+        print(f"tools/test: {problem}", file=sys.stderr)
         return 2
 
-    repeating = set() if arguments.all else {name for names in REPETITION.values() for name in names}
+    suites = [name for name in existing if not arguments.names or name.startswith(tuple(arguments.names))]
+    for_all = set() if arguments.all else set(suites) - plain
     slow = needless_with(arguments.sanitizer, suites) if arguments.sanitizer else set()
-    left_out = not_asked_for(repeating | slow, suites, arguments.names)
+    left_out = not_asked_for(for_all | slow, suites, arguments.names)
     suites = [name for name in suites if name not in left_out]
+    if arguments.list:
+        print(*suites, sep="\n")
+        return 0
+
     os.environ["TEST_ONCE"] = "" if arguments.all else "yes"
     print(f"Running {len(suites)} suites. Each prints one line when it ends.", flush=True)
     reports = SanitizerReports(build / "sanitizer-reports")
@@ -247,10 +246,10 @@ def main() -> int:
         print("failed:", name)
     if tally.skipped:
         print(f"{tally.skipped} skipped")
-    if left_out & slow:
-        print("With this sanitizer, these suites run only by name:", *sorted(left_out & slow))
+    if too_slow := left_out - for_all:
+        print("With this sanitizer, these suites run only by name:", *sorted(too_slow))
     if not arguments.all:
-        show_left_out(left_out - slow)
+        print(f"With --all, tools/test runs further seeds and cases. Suites left to it: {len(left_out - slow)}")
     print(f"{tally.passed} passed, {len(tally.failed)} failed")
     return 1 if tally.failed else 0
 

@@ -18,3 +18,6 @@ foreach(name IN LISTS suites)
   # With --long, two of them compile the whole library.
   set_tests_properties(embedding.${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT "${environment}")
 endforeach()
+if(NOT RINGKV_SANITIZE)
+  set_tests_properties(embedding.host PROPERTIES COST 200)
+endif()
