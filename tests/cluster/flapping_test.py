@@ -19,9 +19,7 @@ class Restarted(unittest.TestCase):
                     n3.start()
                     cluster.wait_all_up()
                     wait_hints_drained(n1)
-                    # The only change is the one that records the retirement of ended boots.
-                    ring = n1.json("ring")
-                    self.assertEqual(ring["epoch"], epoch + ring.get("features", []).count("retired-boots"))
+                    self.assertEqual(n1.json("ring")["epoch"], epoch)
                     self.check(writes, cycle + 1)
             self.check(writes, cycle + 1)
             self.assertGreater(writes.acknowledged, 100)

@@ -66,7 +66,6 @@ class AbsentMember(unittest.TestCase):
             n3.start()
             wait_until(lambda: n1.json("status")["retirement"]["retired_boots"] >= ended, "the boots to be retired")
             self.assertNotIn(b"retirement", n1.kvctl("status").stdout)
-            self.assertEqual(n1.json("ring")["features"], ["retired-boots"])
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@ import signal
 import unittest
 
 from connections import Connection, Error, encode, plain
-from processes import Cluster
+from processes import DONE, Cluster
 
 
 class Healthy(unittest.TestCase):
@@ -66,6 +66,22 @@ class Healthy(unittest.TestCase):
             self.assertLess(cursor, 2**53)
         self.assertGreater(len(pages), 20)
         self.assertCountEqual(sum(pages, []), keys)
+
+
+class MemberDown(unittest.TestCase):
+    def test_the_first_writes_of_a_cluster_work_at_a_node_that_has_restarted_since(self):
+        with Cluster(3, resp=True) as cluster:
+            n1 = cluster["n1"]
+            self.assertEqual(n1.kvctl("bucket", "create", "db1", "--conflict", "consistent").returncode, DONE)
+            cluster["n3"].end()
+            n1.end()
+            n1.start()
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
+
+            with Connection(n1.resp_port) as connection:
+                replies = connection.pipeline([["SET", "k", "v"], ["SELECT", 1], ["MSETNX", "a", 1, "b", 2]])
+
+            self.assertEqual(replies, ["OK", "OK", 1])
 
 
 class WithoutQuorum(unittest.TestCase):
