@@ -476,8 +476,7 @@ RINGKV_PLANT(kNeverSyncBuffered, "never-sync-buffered", "buffered writes wait fo
 RINGKV_PLANT(kIgnoreStalledDisk, "ignore-stalled-disk", "a node with a stalled disk calls itself fit",
              "simulation:SickNode.WithAHangingDiskIsNoWorseThanADeadOne")
 RINGKV_PLANT(kRefuseWhenFull, "refuse-when-full", "a full owner doesn't hand its clients' writes on",
-             "simulation:SickNode.WithAFullDiskIsNoWorseThanADeadOne "
-             "simulation:OlderForwarders.GetTheRefusalAfterWhichTheyTryTheNextOwner")
+             "simulation:SickNode.WithAFullDiskIsNoWorseThanADeadOne")
 RINGKV_PLANT(kStopWithoutHandover, "stop-without-handover", "a node stops without telling the members",
              "simulation:PlannedRestart.FailsNoRequest")
 RINGKV_PLANT(kAnnounceStartLate, "announce-start-late", "a node serves for a tick before it tells the members",

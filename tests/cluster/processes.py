@@ -51,7 +51,8 @@ def wait_until(condition, what, seconds=WAIT_S):
         time.sleep(max(0.02, waited / 50))
 
 
-PORTS = range(10_000, 30_000)  # The kernel picks ports for outgoing connections and for port 0 from 32768 on.
+# Browsers refuse the port 10080. The kernel picks ports for outgoing connections and for port 0 from 32768 on.
+PORTS = range(10_100, 30_000)
 PORTS_PER_BLOCK = 10
 port_reservations = []  # kept open until this process ends
 

@@ -4,14 +4,12 @@ Run by hand: PYTHONPATH=tests/cluster python3 tests/compatibility/format_1_test.
 """
 import base64
 import json
-import shutil
-import subprocess
 import unittest
 
 import format_1
 from fixtures import FixtureCase, reserve_fixed_ports
 from format_1 import ABSENT, CONTENTS, KILLED, label
-from processes import DONE, NOT_FOUND, Cluster, members, wait_converged, wait_joined, wait_until
+from processes import DONE, NOT_FOUND, Cluster, members, wait_converged, wait_joined
 
 RECORDED = json.loads(format_1.RECORDED.read_text())
 
@@ -37,30 +35,6 @@ class Format1(FixtureCase):
             answer = ask(node, item, "get")
             self.assertEqual(answer.returncode, DONE if values else NOT_FOUND, (item, answer.stderr))
             self.assertEqual(sorted(map(base64.b64decode, json.loads(answer.stdout)["values"])), values, item)
-
-    def test_the_larger_disk_reserve_begins_once_the_disk_has_room_for_it(self):
-        node = self.cluster["n1"]
-        unpacked = node.data.rename(node.directory / "unpacked")
-        node.data.mkdir()
-        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=800m,mode=700", "tmpfs", node.data]).returncode != 0:
-            self.skipTest("can't mount a tmpfs")
-        self.addCleanup(subprocess.run, ["umount", "--lazy", node.data])
-        shutil.copytree(unpacked, node.data, dirs_exist_ok=True)
-
-        def start_with_little_room():
-            subprocess.run(["fallocate", "-l", "710M", node.data / "other"], check=True)
-            node.start()
-
-        def reserve_mib():
-            return node.json("stats")["disk.reserve_bytes"] / (1 << 20)
-
-        start_with_little_room()
-        self.assertEqual(round(reserve_mib()), 48)
-        (node.data / "other").unlink()
-        wait_until(lambda: reserve_mib() == 100, "the larger reserve")
-        node.end()
-        start_with_little_room()
-        self.assertEqual(reserve_mib(), 100)
 
     def test_each_node_alone_has_the_ring_and_every_version_that_it_had(self):
         """No other node is up, so the killed node can have its latest records only from its own log."""

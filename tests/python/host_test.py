@@ -45,7 +45,8 @@ class Host(TestCase):
     def test_no_synced_write_is_acknowledged_once_the_directory_is_gone(self):
         db = ringkv.open(self.folder / "data", bootstrap=True, replicas=1)
         db.put("first", b"x")
-        shutil.rmtree(self.folder / "data")
+        while (self.folder / "data").exists():  # A compaction may add and remove files meanwhile.
+            shutil.rmtree(self.folder / "data", ignore_errors=True)
         with self.assertRaisesRegex(ringkv.Error, "was deleted"):
             db.put("second", b"x")
         with self.assertRaisesRegex(ringkv.Error, "was deleted"):

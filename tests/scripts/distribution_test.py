@@ -76,7 +76,7 @@ class Distributions(unittest.TestCase):
             return set(re.search(r"(?m)^install (.*)", answer.stderr)[1].split())
 
         self.assertEqual(installed_for("plain-tests") - installed_for(),
-                         {"libgtest-dev", "libgmock-dev", "python3", "restic", "xz-utils", "zstd"})
+                         {"libgtest-dev", "libgmock-dev", "gnuplot-nox", "python3", "restic", "xz-utils", "zstd"})
 
 
 class Configuration(unittest.TestCase):

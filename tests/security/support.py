@@ -164,6 +164,8 @@ class Relay:
 
 HELLO, WELCOME, REFUSED, REQUEST, REPLY = 1, 2, 3, 16, 17
 PEER_HELLO, PEER_WELCOME, PEER_REFUSED = 32, 33, 34
+PEER_FEATURES = ("atomic-writes", "bucket-drop", "bucket-limits", "indexes", "ordered-buckets", "retired-boots", "runs",
+                 "tls", "typed-values", "watch")
 STATE_DELTAS, RING_WANTED, RING_CHOSEN, PREPARE, PROMISE = 52, 53, 54, 55, 56
 Frame = collections.namedtuple("Frame", "kind epoch message values")
 
@@ -268,7 +270,7 @@ class Connection:
         self.send(PEER_HELLO, b"".join((
             field(1, 2), field(2, 1), fixed64(3, cluster), fixed64(4, node), fixed64(5, disk), fixed64(6, boot),
             field(7, generation), field(8, identity["name"]), field(9, peer_address), fixed64(11, int(to["node"], 16)),
-            field(12, channel), field(13, "bucket-drop"), field(13, "runs"), field(13, "tls"), field(14, to["name"]),
+            field(12, channel), *(field(13, feature) for feature in PEER_FEATURES), field(14, to["name"]),
             field(15, 1))), epoch=epoch)
         return refusal_in(self.receive(PEER_WELCOME, PEER_REFUSED), PEER_WELCOME)
 

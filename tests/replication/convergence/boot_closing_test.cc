@@ -117,6 +117,7 @@ TEST(BootClosing, LetsAClosedLifeCountInAGainedPartitionOnlyAfterTheRounds) {
   Fixture fixture;
   fixture.store.store->leave_out_of_closing(3);
   fixture.store.store->close_lives({kEnded});
+  fixture.commit();
   fixture.closing.set_boots(fixture.boots(true, true), fixture.moment);
   fixture.pass(seconds(12));
   EXPECT_FALSE(fixture.store.store->floor_covers(3, {kEnded, 1}));

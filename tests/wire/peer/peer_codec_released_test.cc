@@ -144,7 +144,13 @@ TEST_F(ReleasedPeerFrames, MessagesAreReadAsBefore) {
     EXPECT_EQ(read->ring, (SenderRing{3, 17}));
     std::string again;
     ASSERT_EQ(codec_.encode(read->message, read->ring, kNow, again), Status());
-    expect_nothing_lost(released[i], again);
+    // The raw bytes of these two are a frame of the client protocol, which admin_codec_test.cc compares.
+    if (std::holds_alternative<ForwardedRequest>(read->message) ||
+        std::holds_alternative<ForwardedReply>(read->message)) {
+      EXPECT_PRED2(keeps_all_fields, frame_at_start(released[i]).message, frame_at_start(again).message);
+    } else {
+      expect_nothing_lost(released[i], again);
+    }
   }
 }
 

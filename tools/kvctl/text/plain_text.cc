@@ -295,7 +295,7 @@ std::string to_text(const RingInfo& ring) {
   add_site_and_host(ring.members, rows);
   text += table(rows) + ring_sites_text(ring);
   if (ring.stage != "none") text += ring.stage + ": " + listed(ring.steps) + "; see `kvctl plan show`\n";
-  if (!ring.features.empty()) text += "features in use: " + listed(ring.features) + '\n';
+  if (!ring.features.empty()) text += "features that every member needs: " + listed(ring.features) + '\n';
   if (!ring.waiting.empty()) text += "waiting to join: " + listed(ring.waiting) + '\n';
   return text + owners_text(ring);
 }

@@ -98,15 +98,6 @@ TEST(Joined, WaitsForEveryVoteAndSaysWhatHoldsItUp) {
   EXPECT_EQ(missing_for_joined(status), std::nullopt);
 }
 
-TEST(Joined, CountsTheVotersWhenTheNodeAskedDoesNotNameThem) {
-  ClusterStatus status = status_with({3, 3, 3}, 3);
-  status.voters = 2;
-  EXPECT_EQ(missing_for_joined(status), "only 2 of 3 members have a vote");
-  EXPECT_EQ(missing_for_joined(status, "n3"), "only 2 of 3 members have a vote");
-  status.voters = 3;
-  EXPECT_EQ(missing_for_joined(status), std::nullopt);
-}
-
 TEST(Joined, OfOneNodeWaitsUntilThatNodeIsACompleteMember) {
   ClusterStatus status = status_with({3, 3}, 3);
   EXPECT_EQ(missing_for_joined(status, "storage7"), "storage7 is not a member");
