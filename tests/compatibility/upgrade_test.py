@@ -8,7 +8,7 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_7, VersionedCluster
+from old_release import NEW, V0_7, VersionedCluster, program
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -60,8 +60,10 @@ class Upgrade(unittest.TestCase):
         with VersionedCluster([self.old] * 3) as cluster:
             load(cluster["n1"], [("k", "v")])
             cluster["n3"].end()
-            cluster.restart(cluster["n2"], self.old)
-            cluster.restart(cluster["n1"], NEW)
+            for name, version in (("n2", self.old), ("n1", NEW)):
+                cluster[name].end()
+                cluster[name].program = program("kvnode", version)
+                cluster[name].start()
             wait_until(lambda: "typed-values" in cluster["n2"].json("ring").get("features", []), "the features")
 
             sums = [cluster[name].kvctl("incr", "visits").stdout for name in ("n2", "n1")]
