@@ -32,6 +32,13 @@ class Encodings(FileCase):
                 stored = self.load("a.jsonl", line(value).encode(encoding), "--encoding", encoding)
                 self.assertTrue(stored == {"k": value})
 
+    def test_control_characters_stay_what_they_are(self):
+        for encoding in ("shift_jis", "cp932", "cp437", "cp850", "cp866", "koi8-r", "utf-16le"):
+            with self.subTest(encoding):
+                value = "a long enough value with \x1a, \x1c and \x7f in the middle of its ordinary text"
+                stored = self.load("a.csv", f'key,value\nk,"{value}"\n'.encode(encoding), "--encoding", encoding)
+                self.assertEqual(stored, {"k": value})
+
     def test_an_unknown_name_is_refused(self):
         for name in ("klingon", ""):
             self.assertEqual(self.load("a.jsonl", line("v"), "--encoding", name, code=WRONG_USE), {})
@@ -49,6 +56,14 @@ class Encodings(FileCase):
 
     def test_text_that_begins_like_the_mark_of_utf_7_is_utf_8(self):
         self.assertEqual(self.load("a.csv", "+/v8,a+b\n", "--no-header"), {"+/v8": "a+b"})
+
+    def test_text_that_begins_like_a_rare_mark_has_the_given_encoding(self):
+        stored = self.load("a.csv", "ыо(,a\n".encode("cp1251"), "--no-header", "--encoding", "cp1251")
+        self.assertEqual(stored, {"ыо(": "a"})
+
+    def test_utf_16_without_a_mark_is_not_taken_for_utf_8_even_if_it_is_valid_as_that(self):
+        self.assert_unreadable("a.csv", ("key,value\nk," + "मलय" * 200 + "\n").encode("utf-16le"),
+                               "--encoding utf-16le or utf-16be")
 
     def test_utf_16_without_a_mark_needs_the_flag(self):
         table = "key,value\nk,v\n"

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <utility>
 
 #include "ringkv/text.h"
@@ -27,13 +28,35 @@ Result<Converter> open_converter(const std::string& name) {
   return converter;
 }
 
+// ICU takes shift_jis, cp850 and some others from IBM's tables, which exchange three control characters.
+bool exchanges_controls(UConverter* converter) {
+  UChar of_delete = 0;
+  UErrorCode error = U_ZERO_ERROR;
+  ucnv_toUChars(converter, &of_delete, 1, "\x7f", 1, &error);
+  ucnv_reset(converter);
+  return U_SUCCESS(error) && of_delete == 0x1a;
+}
+
+void restore_controls(std::span<char> utf8) {
+  for (char& byte : utf8) {
+    if (byte == '\x1a') {
+      byte = '\x7f';
+    } else if (byte == '\x1c') {
+      byte = '\x1a';
+    } else if (byte == '\x7f') {
+      byte = '\x1c';
+    }
+  }
+}
+
 class DecodingSource final : public Source {
  public:
   DecodingSource(std::unique_ptr<Source> encoded, std::string encoding, Converter from, Converter to)
       : encoded_(std::move(encoded)),
         encoding_(std::move(encoding)),
         from_(std::move(from)),
-        to_(std::move(to)) {}
+        to_(std::move(to)),
+        exchanges_controls_(exchanges_controls(from_.getAlias())) {}
 
   Status read(std::string& out) override {
     const size_t kept = out.size();
@@ -42,6 +65,7 @@ class DecodingSource final : public Source {
       if (Status status = encoded_->read(input); !status.ok()) return status;
       has_ended_ = input.empty();
       const UErrorCode error = convert(input, out);
+      if (exchanges_controls_) restore_controls(std::span(out).subspan(kept));
       count_lines(std::string_view(out).substr(kept));
       if (U_SUCCESS(error)) continue;
       // The whole piece is dropped, so a wrong encoding usually fails before anything is stored.
@@ -91,6 +115,7 @@ class DecodingSource final : public Source {
   const std::string encoding_;
   const Converter from_;
   const Converter to_;
+  const bool exchanges_controls_;
 
   // ICU converts by way of UTF-16. After an error, the last text before the invalid bytes is still here.
   std::array<UChar, 1024> pivot_{};
@@ -109,8 +134,9 @@ std::optional<std::string> take_mark(ByteStream& bytes) {
   UErrorCode error = U_ZERO_ERROR;
   const char* name =
       ucnv_detectUnicodeSignature(start.data(), static_cast<int32_t>(start.size()), &length, &error);
-  // The mark of UTF-7 is ordinary text, such as "+/v8", with which a key in base64 may begin.
-  if (name == nullptr || std::string_view(name) == "UTF-7") return std::nullopt;
+  // ICU knows further marks, which can be ordinary text. A key in base64 may begin with that of UTF-7.
+  const std::string_view found = name == nullptr ? "" : name;
+  if (found != "UTF-8" && !found.starts_with("UTF-16") && !found.starts_with("UTF-32")) return std::nullopt;
   bytes.skip(static_cast<size_t>(length));
   return name;
 }

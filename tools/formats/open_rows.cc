@@ -92,7 +92,8 @@ std::optional<std::string> foreign_kind(std::string_view head, const ReadOptions
   const auto controls = static_cast<size_t>(std::count_if(head.begin(), head.end(), [](unsigned char byte) {
     return byte < ' ' && byte != '\t' && !is_line_end(byte);
   }));
-  if (controls <= head.size() / (is_utf8 ? 3 : 20)) return std::nullopt;
+  const bool begins_like_utf16 = may_be_utf16 && head.find('\0') < 2;
+  if (!begins_like_utf16 && controls <= head.size() / (is_utf8 ? 3 : 20)) return std::nullopt;
   return "binary data; kvctl reads JSON, CSV and TSV, and UTF-16 without a byte order mark needs --encoding "
          "utf-16le or utf-16be";
 }
