@@ -13,7 +13,7 @@ set(suites ${unit_tests} ${fixtures} backup.format_1 backup.format_2 backup.form
 # One short run on real processes for each feature.
 list(APPEND programs kvnode kvctl kvsim ringkv_shared c_api_test c_api_memory_test test_clients)
 list(APPEND suites
-  cluster.restarts cluster.hints cluster.dead_joiner # a cluster and its changes
+  cluster.restarts cluster.hints cluster.scaling cluster.dead_joiner # a cluster and its changes
   cluster.update # counters, hashes and sets
   cluster.kvctl_conditions http.consistent # consistent buckets
   cluster.following # watches
@@ -25,7 +25,7 @@ list(APPEND suites
   redis.cluster redis.script_cluster
   security.set_up security.admission # TLS and tokens
   backup.move
-  files.dump
+  files.dump files.encoding
   c_api c_api.out_of_memory
   embedding
   simulation_atomic_site_seeds) # kvsim

@@ -1,13 +1,12 @@
 """Several real nodes whose ring changes while it holds data: nodes join, leave and take others' places, by plan."""
 import concurrent.futures
-import json
 import signal
 import subprocess
 import unittest
 
 import processes
-from processes import (DONE, FAILED, FORBIDDEN, WRONG_USE, Cluster, ClusterTool, keys_held, keys_seen, plan,
-                       wait_joined, wait_until)
+from processes import (DONE, FAILED, FORBIDDEN, WRONG_USE, Cluster, keys_held, keys_seen, plan, wait_joined,
+                       wait_until)
 
 KEYS = 1000
 
@@ -125,37 +124,6 @@ class ByPlan(unittest.TestCase):
             n2.start()
             cluster.wait_all_up()
             self.assertEqual(keys_seen(n1), 1)
-
-
-class Tool(ClusterTool):
-    """tools/cluster add, remove, replace."""
-
-    def members(self):
-        members = json.loads(self.ctl("--json", "ring"))["members"]
-        return {m["name"]: (m["rack"], m["weight"], m["status"]) for m in members}
-
-    def test_a_cluster_grows_and_the_dead_are_replaced(self):
-        self.up("--nodes", "3")
-        self.ctl("put", "key", "value")
-        self.tool("add", "--rack", "z", "--weight", "2")
-        self.assertEqual(self.members()["n4"][:2], ("z", 2))
-        self.ctl("wait", "joined", "--timeout", "60s")
-        self.tool("replace", "n4", code=1)  # it runs
-        self.tool("kill", "n4")
-        self.tool("replace", "n4")
-        self.assertEqual(self.members()["n5"][:2], ("z", 2))
-        self.ctl("wait", "joined", "--timeout", "60s")
-        self.assertEqual(set(self.members()), {"n1", "n2", "n3", "n5"})
-        self.tool("start", "n4", code=2)  # it is gone for good
-        self.assertEqual(self.ctl("get", "key"), b"value")
-
-    def test_a_member_is_removed(self):
-        self.up("--nodes", "4")
-        self.ctl("put", "key", "value")
-        self.tool("remove", "n4")
-        self.ctl("wait", "joined", "--timeout", "60s")
-        self.assertEqual(set(self.members()), {"n1", "n2", "n3"})
-        self.assertEqual(self.ctl("get", "key"), b"value")
 
 
 if __name__ == "__main__":

@@ -76,7 +76,8 @@ class Distributions(unittest.TestCase):
             return set(re.search(r"(?m)^install (.*)", answer.stderr)[1].split())
 
         self.assertEqual(installed_for("plain-tests") - installed_for(),
-                         {"libgtest-dev", "libgmock-dev", "gnuplot-nox", "python3", "restic", "xz-utils", "zstd"})
+                         {"libgtest-dev", "libgmock-dev", "curl", "gnuplot-nox", "jq", "python3", "restic", "xz-utils",
+                          "zstd"})
 
 
 class Configuration(unittest.TestCase):

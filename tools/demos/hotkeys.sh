@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
 
-command -v gnuplot >/dev/null || tools/install-packages benchmarks
+type gnuplot jq curl >/dev/null 2>&1 || tools/install-packages benchmarks
 tools/build kvnode kvctl kvbench ringlab
 bin=$PWD/build/release/bin
 scratch=$(mktemp -d)

@@ -23,7 +23,7 @@ for file in "${files[@]}"; do
   # The tests' own programs are in no package.
   ln -s "$PWD"/build/release/bin/* "$folder/bin/"
   for program in kvnode kvctl kvbench; do
-    rm "$folder/bin/$program"
+    rm -f "$folder/bin/$program"
     mv "$folder"/files/*/bin/$program "$folder/bin/"
   done
   TEST_PACKAGED_BIN=$folder/bin python3 tools/lib/run_tests.py "$@" || status=1
