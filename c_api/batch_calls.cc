@@ -10,6 +10,7 @@
 #include "c_api/results.h"
 #include "c_api/settings.h"
 #include "c_api/store_handle.h"
+#include "ringkv/bulk_remove.h"
 #include "ringkv/c.h"
 #include "ringkv/store.h"
 
@@ -18,6 +19,8 @@ using ringkv::c_api::bytes_from;
 using ringkv::c_api::clear_output;
 using ringkv::c_api::guarded;
 using ringkv::c_api::or_defaults;
+using ringkv::c_api::refuse;
+using ringkv::c_api::require_ok;
 using ringkv::c_api::required;
 
 namespace {
@@ -37,6 +40,17 @@ ringkv_results_t* new_results(std::vector<ringkv::Result<T>> answers, const Hand
   return results.release();
 }
 
+std::vector<std::string> keys_from(size_t count, const char* const* keys, const size_t* key_sizes) {
+  if (count > 0) {
+    required(keys, "keys");
+    required(key_sizes, "key_sizes");
+  }
+  std::vector<std::string> all;
+  all.reserve(count);
+  for (size_t i = 0; i < count; ++i) all.emplace_back(bytes_from(keys[i], key_sizes[i], "a key"));
+  return all;
+}
+
 }  // namespace
 
 ringkv_code_t ringkv_get_many(ringkv_store_t* store, const ringkv_request_options_t* options, size_t count,
@@ -45,13 +59,7 @@ ringkv_code_t ringkv_get_many(ringkv_store_t* store, const ringkv_request_option
   clear_output(results);
   return guarded(error, [&] {
     ringkv_results_t*& output = required(results, "results");
-    if (count > 0) {
-      required(keys, "keys");
-      required(key_sizes, "key_sizes");
-    }
-    std::vector<std::string> wanted;
-    wanted.reserve(count);
-    for (size_t i = 0; i < count; ++i) wanted.emplace_back(bytes_from(keys[i], key_sizes[i], "a key"));
+    std::vector<std::string> wanted = keys_from(count, keys, key_sizes);
     output = new_results(borrow(store)->get_many(wanted, or_defaults(options).for_get()),
                          [&](size_t i, ringkv::GetResult read) {
                            return ringkv_entry_t{.key = std::move(wanted[i]), .read = std::move(read)};
@@ -68,6 +76,23 @@ ringkv_code_t ringkv_put_many(ringkv_store_t* store, const ringkv_request_option
     output =
         new_results(borrow(store)->put_many(required(batch, "batch").checked(), or_defaults(options).put),
                     [](size_t, ringkv::PutReceipt written) { return ringkv_receipt_t{std::move(written)}; });
+  };
+  return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
+}
+
+ringkv_code_t ringkv_delete_many(ringkv_store_t* store, const ringkv_request_options_t* options, size_t count,
+                                 const char* const* keys, const size_t* key_sizes, ringkv_error_t** error) {
+  const auto body = [&] {
+    const ringkv::PutOptions& put = or_defaults(options).put;
+    if (put.context || put.if_revision)
+      refuse(RINGKV_INVALID_ARGUMENT, "a context or a revision belongs to one key, so use ringkv_delete");
+    const ringkv::RemoveOptions remove{.bucket = put.bucket,
+                                       .w = put.w,
+                                       .durability = put.durability,
+                                       .primary = put.primary,
+                                       .timeout = put.timeout,
+                                       .scope = put.scope};
+    require_ok(ringkv::remove_keys(*borrow(store), keys_from(count, keys, key_sizes), remove));
   };
   return guarded(error, body, RINGKV_UNKNOWN_OUTCOME);
 }

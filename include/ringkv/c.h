@@ -632,6 +632,12 @@ ringkv_code_t ringkv_put_many(ringkv_store_t* store, const ringkv_request_option
                               const ringkv_batch_t* batch, ringkv_results_t** results,
                               ringkv_error_t** error);
 
+// Deletes the keys with many requests in flight, and repeats a delete that the cluster can't take for twice
+// the timeout. An absent key is no error. After an error, some keys may be gone. Of the options, only the
+// bucket, w, durability, primary, scope and timeout count. A context or a revision is refused.
+ringkv_code_t ringkv_delete_many(ringkv_store_t* store, const ringkv_request_options_t* options, size_t count,
+                                 const char* const* keys, const size_t* key_sizes, ringkv_error_t** error);
+
 // The writes of a ringkv_put_many. `context` may be NULL. If one put cannot be added, ringkv_put_many fails
 // and writes nothing.
 ringkv_batch_t* ringkv_batch_create(void);

@@ -4,7 +4,7 @@ from __future__ import annotations
 import itertools
 import json
 from collections.abc import Callable, ItemsView, Iterable, Iterator, MutableMapping, ValuesView
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from ._arguments import Duration
 from ._atomic import Get
@@ -16,8 +16,11 @@ from ._transact import Transaction
 if TYPE_CHECKING:
     from ._store import Store
 
+T = TypeVar("T")
+
 _MISSING: Final[Any] = object()
 _BATCH_KEYS = 1000
+_BATCH_BYTES = 16 << 20
 
 
 def _key_of(key: object) -> bytes:
@@ -55,6 +58,20 @@ def _value_of(key: str, found: GetResult | ScanEntry) -> Any:
         return json.loads(found.value or b"")
     except ValueError as error:
         raise ValueError(f"the value of {key!r} is not JSON: {error}") from None
+
+
+def _batches_of(items: Iterable[T], size_of: Callable[[T], int]) -> Iterator[list[T]]:
+    """Takes no further item while a batch is full, so the items need not fit into memory."""
+    batch: list[T] = []
+    size = 0
+    for item in items:
+        batch.append(item)
+        size += size_of(item)
+        if len(batch) == _BATCH_KEYS or size >= _BATCH_BYTES:
+            yield batch
+            batch, size = [], 0
+    if batch:
+        yield batch
 
 
 def _check_is_consistent(store: Store, bucket: str, timeout: Duration | None) -> None:
@@ -175,15 +192,15 @@ class Dict(MutableMapping[str, Any]):
             other = other.items()
         given: Iterable[Any] = ((key, other[key]) for key in other.keys()) if hasattr(other, "keys") else other
         pairs = ((_key_of(key), _json_of(value)) for key, value in itertools.chain(given, named.items()))
-        while batch := list(itertools.islice(pairs, _BATCH_KEYS)):
+        for batch in _batches_of(pairs, lambda pair: len(pair[0]) + len(pair[1])):
             results = self.store.put_many(batch, bucket=self.bucket, timeout=self._timeout)
             if errors := [result for result in results if isinstance(result, Error)]:
                 raise next((error for error in errors if isinstance(error, UnknownOutcomeError)), errors[0])
 
     def clear(self) -> None:
-        """Deletes one key after the other."""
-        for entry in self._scan(keys_only=True):
-            self.store.delete(entry.key, bucket=self.bucket, timeout=self._timeout)
+        """Deletes the keys in batches. After an error, some keys may be gone."""
+        for batch in _batches_of((entry.key for entry in self._scan(keys_only=True)), len):
+            self.store._delete_many(batch, bucket=self.bucket, timeout=self._timeout)
 
     def close(self) -> None:
         """Closes the store if `open_dict` has opened it."""

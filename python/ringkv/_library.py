@@ -125,6 +125,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "update_result_written": (c_int, c_void_p),
     "update_result_receipt": (c_void_p, c_void_p),
     "get_many": (c_int, *_REQUEST, c_size_t, c_void_p, c_void_p, *_OUTPUTS),
+    "delete_many": (c_int, *_REQUEST, c_size_t, c_void_p, c_void_p, c_void_p),
     "put_many": (c_int, *_REQUEST, c_void_p, *_OUTPUTS),
     "batch_put": (c_int, c_void_p, *_BYTES, *_BYTES, *_BYTES),
     "results_count": (c_size_t, c_void_p),

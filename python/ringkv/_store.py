@@ -42,6 +42,11 @@ def keys_of(keys: Iterable[Key]) -> list[bytes]:
     return [key_of(key) for key in keys]
 
 
+def _key_arrays(keys: Sequence[bytes]) -> tuple[int, object, object]:
+    """Returns the count, the pointers and the sizes. The array of pointers keeps the keys alive."""
+    return len(keys), (ctypes.c_char_p * len(keys))(*keys), (ctypes.c_size_t * len(keys))(*map(len, keys))
+
+
 def put_items_of(items: Mapping[Any, Bytes] | Iterable[PutItem]) -> Iterator[tuple[bytes, bytes, bytes | None]]:
     for item in items.items() if isinstance(items, Mapping) else items:
         if not isinstance(item, (tuple, list)) or len(item) not in (2, 3):
@@ -233,11 +238,8 @@ class Store(Addresses):
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
                  scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
         """Reads many keys with many requests in flight. Returns a result or an exception for each key, in order."""
-        wanted = keys_of(keys)
-        pointers = (ctypes.c_char_p * len(wanted))(*wanted)
-        sizes = (ctypes.c_size_t * len(wanted))(*map(len, wanted))
         options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
-        results = call_for("results", lib.ringkv_get_many, self._handle, options, len(wanted), pointers, sizes)
+        results = call_for("results", lib.ringkv_get_many, self._handle, options, *_key_arrays(keys_of(keys)))
         return results_of(results, lib.ringkv_results_entry, get_result_of)
 
     def put_many(self, items: Mapping[str, Bytes] | Mapping[bytes, Bytes] | Iterable[PutItem], *,
@@ -458,6 +460,9 @@ class Store(Addresses):
 
     def __reduce__(self) -> NoReturn:
         raise TypeError("a ringkv.Store cannot be copied or pickled; call ringkv.connect in the other process")
+
+    def _delete_many(self, keys: Sequence[bytes], *, bucket: str, timeout: Duration | None) -> None:
+        call(lib.ringkv_delete_many, self._handle, _request(bucket=bucket, timeout=timeout), *_key_arrays(keys))
 
     def _entries_of(self, scan: Handle) -> Iterator[ScanEntry]:
         """As a method, this generator keeps the store alive."""

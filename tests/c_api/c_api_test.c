@@ -195,6 +195,19 @@ static void test_many_keys_have_a_result_each(ringkv_store_t* store) {
   REQUIRE(has_value(ringkv_results_entry(results, 2), BYTES("many3")) && ringkv_results_error(results, 1));
   REQUIRE(strcmp(ringkv_entry_key(ringkv_results_entry(results, 0), NULL), "many1") == 0);
   ringkv_results_free(results);
+
+  const char* const to_delete[] = {"many1", "absent"};
+  const size_t their_sizes[] = {5, 6};
+  ringkv_request_options_t* options = ringkv_request_options_create();
+  OK(ringkv_request_options_set_if_revision(options, 1));
+  FAILS(ringkv_delete_many(store, options, 2, to_delete, their_sizes, &error), RINGKV_INVALID_ARGUMENT,
+        "one key");
+  ringkv_request_options_free(options);
+  OK(ringkv_delete_many(store, NULL, 2, to_delete, their_sizes, &error));
+  OK(ringkv_get_many(store, NULL, 3, keys, sizes, &results, &error));
+  REQUIRE(ringkv_entry_value_count(ringkv_results_entry(results, 0)) == 0);
+  REQUIRE(has_value(ringkv_results_entry(results, 2), BYTES("many3")));
+  ringkv_results_free(results);
 }
 
 static void test_scan_walks_all_pages(ringkv_store_t* store) {

@@ -64,6 +64,27 @@ class Mapping(DictCase):
         self.assertEqual((dict(db.items()), sum(db.values())), (model, sum(model.values())))
         self.assertEqual(gets(), before)
 
+    def test_update_writes_large_values_before_it_takes_many_more(self):
+        db, unwritten = self.open_dict(timeout=WAIT_S), []
+
+        def documents():
+            for number in range(40):
+                unwritten.append(number - len(db))
+                yield str(number), "x" * (1 << 20)
+        db.update(documents())
+        self.assertEqual((max(unwritten), len(db)), (15, 40))
+
+    def test_clear_shares_commits_between_its_deletes(self):
+        db = self.open_dict()
+        db.update({f"k{number}": number for number in range(2500)})
+
+        def commits():
+            return json.loads(kvctl("--data", self.folder / "data", "--json", "stats").stdout)["store.commits"]
+        before = commits()
+        db.clear()
+        self.assertEqual(len(db), 0)
+        self.assertLess(commits() - before, 1250)
+
     def test_update_raises_the_error_of_a_key(self):
         with self.assert_fails(ringkv.Code.TOO_LARGE):
             self.open_dict().update({"a": 1, "k" * 100_000: 2})
