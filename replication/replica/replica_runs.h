@@ -20,7 +20,7 @@
 
 namespace ringkv {
 
-// What runs need from the replica, which orders and applies the changes of each key.
+// ReplicaRuns calls the replica through this interface. The replica orders and applies each key's changes.
 class KeyChanges {
  public:
   virtual Status check_owned(const Place& place, std::string_view key) const = 0;

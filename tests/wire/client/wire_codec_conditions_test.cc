@@ -1,4 +1,4 @@
-// What consistent buckets add to the client protocol.
+// Tests the fields that consistent buckets add to the client protocol.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// What ordered buckets add to the client protocol.
+// Tests the fields that ordered buckets add to the client protocol.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,4 +1,4 @@
-// What the members have pinned for a cut. The checkers read it from the pins, because no client is told.
+// Inspects the members' pins of a cut. The checkers need this, because no reply shows their contents.
 #pragma once
 
 #include <algorithm>
