@@ -754,3 +754,7 @@ RINGKV_PLANT(kLoneStoreWaitsToRetire, "lone-store-waits-to-retire", "a lone stor
              "simulation:LoneStores.KeepContextsShortThroughShortRuns")
 RINGKV_PLANT(kSalvageSkipsFailed, "salvage-skips-failed", "a salvage leaves out a partition whose owner has failed to read it",
              "simulation:Salvage.FailsRatherThanLeaveOutWhatASurvivorCannotRead")
+RINGKV_PLANT(kRepairWithExcerpt, "repair-with-excerpt", "a get repairs a late owner with a record that lacks its values",
+             "simulation:PartialReads.NeverRepairALateOwnerWithAnExcerpt")
+RINGKV_PLANT(kCarrierOutlivesRider, "carrier-outlives-rider", "a shared stamp applies an update that was refused at its deadline",
+             "simulation:SharedStamps.NeverApplyAnUpdateThatHasTimedOut")

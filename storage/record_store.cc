@@ -40,7 +40,7 @@ RecordStore::RecordStore(Engine& engine, RecoveredStore recovered, const Setting
       open_batch_(engine.new_batch()) {
   for (Partition partition = 0; partition < leaves_.partitions(); ++partition)
     committed_marks_.push_back(floors_.floor(partition).highest_mark());
-  make_room_for_map();
+  share_out_cache_memory();
 }
 
 Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, EngineOdds* odds) {
@@ -50,18 +50,16 @@ Result<std::optional<RecordHead>> RecordStore::newest_head(const Place& place, E
   // the disk. So our caches don't count here, and a worker reads the record first unless the engine has it.
   const bool uses_caches = odds == nullptr || !lists_changes_at(place);
   if (std::optional<RecordHead> head = uses_caches ? cached_head(place) : std::nullopt) return head;
-  std::string bytes;
-  Result<Lookup> found = Lookup::kFound;
-  if (const std::optional<std::string_view> record =
-          uses_caches ? records_.find(place.identity) : std::nullopt) {
-    bytes = *record;
-  } else {
-    found = look_up(place, bytes, odds);
+  StoredRecord record;
+  if (!uses_caches || !find_cached(place, record)) {
+    std::string bytes;
+    const Result<Lookup> found = look_up(place, bytes, odds);
+    if (!found.ok()) return found.status();
+    if (*found == Lookup::kWouldBlock) return std::optional<RecordHead>();
+    if (*found == Lookup::kAbsent) return std::optional<RecordHead>(RecordHead());
+    record = StoredRecord(std::move(bytes));
   }
-  if (!found.ok()) return found.status();
-  if (*found == Lookup::kWouldBlock) return std::optional<RecordHead>();
-  if (*found == Lookup::kAbsent) return std::optional<RecordHead>(RecordHead());
-  Result<RecordHead> head = decode_record_head(bytes);
+  Result<RecordHead> head = decode_record_head(record.bytes());
   if (!head.ok()) return head.status();
   return std::optional<RecordHead>(std::move(*head));
 }
@@ -84,17 +82,29 @@ std::optional<RecordHead> RecordStore::cached_head(const Place& place) {
   return head;
 }
 
-Result<Lookup> RecordStore::read_cached(const Place& place, std::string& bytes, Wanted wanted) {
-  if (const std::optional<std::string_view> record = records_.find(place.identity)) {
+bool RecordStore::find_cached(const Place& place, StoredRecord& record) {
+  if (const std::optional<std::string_view> bytes = records_.find(place.identity)) {
+    record = StoredRecord(std::string(*bytes));
+    return true;
+  }
+  SharedRecord large = large_records_.find(place.identity);
+  if (large == nullptr) return false;
+  record = StoredRecord(std::move(large));
+  return true;
+}
+
+Result<Lookup> RecordStore::read_cached(const Place& place, StoredRecord& record, Wanted wanted) {
+  if (find_cached(place, record)) {
     ++cache_statistics_.record_hits;
-    bytes = *record;
     return Lookup::kFound;
   }
   ++cache_statistics_.record_misses;
+  std::string bytes;
   Result<Lookup> found = look_up(place, bytes, &odds_of_reads_);
   if (!found.ok() || *found != Lookup::kFound) return found;
   if (bytes.empty()) return empty_record();
-  if (pending(place) == 0) keep(place, bytes, wanted);
+  record = StoredRecord(std::move(bytes));
+  if (pending(place) == 0) keep(place, record, wanted);
   return found;
 }
 
@@ -105,24 +115,29 @@ Result<Lookup> RecordStore::look_up(const Place& place, std::string& bytes, Engi
   return found;
 }
 
-void RecordStore::remember(const Place& place, std::string_view bytes, Wanted wanted,
+void RecordStore::remember(const Place& place, StoredRecord& record, Wanted wanted,
                            BatchNumber last_committed_when_asked) {
   bool overtaken = changes_->changed_after(place.identity, last_committed_when_asked);
   if (planted(Plant::kKeepOvertakenRead)) overtaken = false;
-  if (!bytes.empty() && !overtaken) keep(place, bytes, wanted);
+  if (!record.bytes().empty() && !overtaken) keep(place, record, wanted);
 }
 
-void RecordStore::keep(const Place& place, std::string_view bytes, Wanted wanted) {
+void RecordStore::keep(const Place& place, StoredRecord& record, Wanted wanted) {
   if (wanted == Wanted::kHead) {
-    const Result<RecordHead> head = decode_record_head(bytes);
+    const Result<RecordHead> head = decode_record_head(record.bytes());
     if (head.ok() && heads_.insert(place.identity, *head)) return;
   }
-  records_.insert(place.identity, bytes);
+  if (!is_large_record(record.bytes())) return records_.insert(place.identity, record.bytes());
+  if (record.share() == nullptr) return;
+  large_records_.insert(place.identity, record.share());
+  share_out_cache_memory();
 }
 
-std::shared_ptr<const std::string> RecordStore::staged_record(const Place& place) const {
+std::optional<StoredRecord> RecordStore::staged_record(const Place& place) const {
   const auto pinned = pinned_.find(place.identity);
-  return pinned == pinned_.end() ? nullptr : pinned->second.record.bytes;
+  if (pinned == pinned_.end() || pinned->second.record.bytes == nullptr) return std::nullopt;
+  const Pinned& staged = pinned->second;
+  return staged.large != nullptr ? StoredRecord(staged.large) : StoredRecord(*staged.record.bytes);
 }
 
 BatchNumber RecordStore::pending(const Place& place) const {
@@ -242,6 +257,8 @@ EncodedRecord RecordStore::encoded(const Place& place, std::string_view key, con
   auto bytes = std::make_shared<std::string>();
   encode_record(record, encoded.head.hash, encoded.head.content_bytes, *bytes);
   encoded.bytes = std::move(bytes);
+  if (!is_large_record(*encoded.bytes)) return encoded;
+  for (const Version& version : record.versions) encoded.indexes.push_back(version.value.index());
   return encoded;
 }
 
@@ -316,6 +333,7 @@ void RecordStore::enqueue(const Due& due, std::string_view storage_key) {
 
 void RecordStore::pin(const Place& place, EncodedRecord record) {
   records_.erase(place.identity);
+  large_records_.erase(place.identity);
   changes_->mark(place.identity, open_batch());
   const auto [pinned, is_new] = pinned_.try_emplace(place.identity);
   Pinned& pin = pinned->second;
@@ -326,6 +344,8 @@ void RecordStore::pin(const Place& place, EncodedRecord record) {
     pin.earlier_batch = pin.batch;
     pin.batch = open_batch();
   }
+  const bool is_large = record.bytes != nullptr && is_large_record(*record.bytes);
+  pin.large = is_large ? share_record(record.bytes, record.indexes) : nullptr;
   pin.record = std::move(record);
 }
 
@@ -360,11 +380,14 @@ void RecordStore::update_leaf(const Place& place, const RecordHead& before, cons
   if (!planted(Plant::kForgetLeaf)) journal_.touch(place.leaf);
 }
 
-// The cache of records shrinks by an eighth for each eighth of its size that the map has taken. It starts
-// empty each time, and stays small until the next boot.
-void RecordStore::make_room_for_map() {
+// Large records may take half of what the map leaves. The cache of small records shrinks by an eighth for
+// each eighth of its size that those two have taken. It starts empty each time, and stays small until the
+// next boot.
+void RecordStore::share_out_cache_memory() {
   const uint64_t eighth = record_cache_bytes_ / 8;
-  const uint64_t taken = std::min(bucket_map_.table().memory_bytes(), record_cache_bytes_);
+  const uint64_t of_map = std::min(bucket_map_.table().memory_bytes(), record_cache_bytes_);
+  large_records_.set_limit((record_cache_bytes_ - of_map) / 2);
+  const uint64_t taken = of_map + large_records_.memory_bytes();
   if (eighth == 0 || taken < cache_bytes_given_up_ + eighth) return;
   cache_bytes_given_up_ = taken / eighth * eighth;
   records_ = RecordCache(record_cache_bytes_ - cache_bytes_given_up_);
@@ -458,7 +481,7 @@ void RecordStore::committed(const Commit& commit) {
   changes_->set_committed(commit.number);
   audit_.on_committed(commit.number);
   bucket_map_.on_committed();
-  make_room_for_map();
+  share_out_cache_memory();
   due_positions_.on_committed();
   for (const auto& [partition, mark] : commit.marks) committed_marks_[partition] = mark;
   mark_commits_ += commit.marks.empty() ? 0 : 1;
@@ -467,13 +490,18 @@ void RecordStore::committed(const Commit& commit) {
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since
     const EncodedRecord& record = pinned->second.record;
     heads_.insert(key, record.head);
-    if (record.bytes != nullptr) records_.insert(key, *record.bytes);
+    if (pinned->second.large != nullptr) {
+      large_records_.insert(key, std::move(pinned->second.large));
+    } else if (record.bytes != nullptr) {
+      records_.insert(key, *record.bytes);
+    }
     pinned_.erase(pinned);
   }
   // What is remembered may be of a partition that is gone now.
   if (std::erase_if(dropping_, [&](const auto& drop) { return drop.second <= commit.number; }) > 0) {
     heads_.clear();
     records_.clear();
+    large_records_.clear();
   }
 }
 

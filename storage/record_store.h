@@ -27,6 +27,7 @@
 #include "base/ring/token.h"
 #include "storage/buckets/bucket_map.h"
 #include "storage/cache/engine_odds.h"
+#include "storage/cache/large_record_cache.h"
 #include "storage/cache/record_cache.h"
 #include "storage/cache/version_cache.h"
 #include "storage/change_marks.h"
@@ -73,7 +74,7 @@ class RecordStore {
   struct Settings {
     std::string secret;               // of the ring description
     uint64_t cache_bytes = 0;         // for heads of records
-    uint64_t record_cache_bytes = 0;  // The bucket map takes its memory from these.
+    uint64_t record_cache_bytes = 0;  // The bucket map and the large records take their memory from these.
   };
   struct CacheStatistics {
     uint64_t head_hits = 0;
@@ -92,19 +93,19 @@ class RecordStore {
     return newest_head(place, &odds_of_changes_);
   }
 
-  // The bytes of a key's staged record, if this life has stamped it. Otherwise nullptr.
-  std::shared_ptr<const std::string> staged_record(const Place& place) const;
+  // A key's staged record, if this life has stamped it.
+  std::optional<StoredRecord> staged_record(const Place& place) const;
 
   // The head of the committed record, where memory knows it. Nothing: it must be read.
   std::optional<RecordHead> committed_head(const Place& place);
 
-  // The bytes of a key's record as the engine shows them: committed, unless the key is being written.
-  // What is wanted of them is kept for the next time: a head takes a fraction of a record's room.
+  // A key's record as the engine shows it: committed, unless the key is being written.
+  // What is wanted of it is kept for the next time: a head takes a fraction of a record's room.
   enum class Wanted : uint8_t { kRecord, kHead };
-  Result<Lookup> read_cached(const Place& place, std::string& bytes, Wanted wanted = Wanted::kRecord);
+  Result<Lookup> read_cached(const Place& place, StoredRecord& record, Wanted wanted = Wanted::kRecord);
 
   // Keeps likewise what a worker has found, unless the key may have changed since it was asked.
-  void remember(const Place& place, std::string_view bytes, Wanted wanted,
+  void remember(const Place& place, StoredRecord& record, Wanted wanted,
                 BatchNumber last_committed_when_asked);
   BatchNumber last_committed() const { return (under_way_ != 0 ? under_way_ : open_batch()) - 1; }
 
@@ -270,6 +271,7 @@ class RecordStore {
  private:
   struct Pinned {
     EncodedRecord record;           // its bytes only where they will be cached
+    SharedRecord large;             // the same bytes, if they are large
     BatchNumber batch = 0;          // of the newest state
     BatchNumber earlier_batch = 0;  // of the one before, if that was under way when it was staged again
   };
@@ -277,7 +279,7 @@ class RecordStore {
   Result<std::optional<RecordHead>> newest_head(const Place& place, EngineOdds* odds);
   std::optional<RecordHead> cached_head(const Place& place);
   Result<Lookup> look_up(const Place& place, std::string& bytes, EngineOdds* odds);  // none: always
-  void keep(const Place& place, std::string_view bytes, Wanted wanted);
+  void keep(const Place& place, StoredRecord& record, Wanted wanted);
   VersionVector unknown_of(const Floor& floor) const;
   void strip_for_disk(Partition partition, EncodedRecord& record) const;
   void pin(const Place& place, EncodedRecord record);
@@ -285,7 +287,8 @@ class RecordStore {
   void list_change(const Place& place, std::shared_ptr<const std::string> bytes, const RecordHead& before);
   void update_queue(const Place& place, const RecordHead& before, const RecordHead& after);
   void update_leaf(const Place& place, const RecordHead& before, const RecordHead& after);
-  void make_room_for_map();
+  bool find_cached(const Place& place, StoredRecord& record);
+  void share_out_cache_memory();
 
   Engine& engine_;
   const uint64_t record_cache_bytes_;
@@ -309,7 +312,8 @@ class RecordStore {
   LeafAudit audit_;
   VersionCache heads_;
   RecordCache records_;                // of no key that is pinned
-  uint64_t cache_bytes_given_up_ = 0;  // for the bucket map
+  LargeRecordCache large_records_;     // the same
+  uint64_t cache_bytes_given_up_ = 0;  // by `records_`
   CacheStatistics cache_statistics_;
   // Apart: new keys are soon known to be absent, however much must be read of old ones.
   EngineOdds odds_of_changes_;

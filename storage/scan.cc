@@ -215,7 +215,7 @@ std::vector<std::string> live_values(Record record, uint64_t now_ms) {
   std::vector<std::string> values;
   for (Version& version : record.versions) {
     if (!is_live(version, now_ms)) continue;
-    std::string value = as_plain_value(std::move(version)).value;
+    std::string value = as_plain_value(std::move(version)).value.take();
     if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(std::move(value));
   }
   return values;

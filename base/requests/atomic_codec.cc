@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "base/requests/partial_read.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 
@@ -13,6 +14,8 @@
 //
 //   entry     u8 kind, string bucket, string key, option revision, option ttl in ms, string payload
 //   outcome   u8 kind, u64 the key's tag, varint revision, string outcome
+//
+// The payload of a get is empty, or lists its reads. A member of release 0.7.0 would ignore those.
 namespace ringkv {
 namespace {
 
@@ -40,16 +43,20 @@ Status check_entry(const EncodedEntry& entry) {
   if (entry.ttl_ms && entry.kind != EntryKind::kPut) return invalid_argument("only a put takes a ttl");
   if (entry.ttl_ms == uint64_t{0}) return invalid_argument("the ttl must be longer than 0");
   if (Status status = check_ttl(entry.ttl_ms.value_or(0)); !status.ok()) return status;
+  if (entry.kind == EntryKind::kGet && !entry.payload.empty()) return decode_reads(entry.payload).status();
   return entry.kind == EntryKind::kUpdate ? decode_update(entry.payload).status()
                                           : check_value(entry.key, entry.payload.size());
 }
 
 Status append_entry(const AtomicEntry& entry, std::string_view bucket, std::string& bytes) {
   const EntryOptions& options = entry.options;
-  const bool is_update = entry.kind == EntryKind::kUpdate;
+  const std::vector<Operation>& operations = entry.operations;
+  const bool has_partial_read = std::any_of(operations.begin(), operations.end(), is_partial_read);
+  const bool has_operations =
+      entry.kind == EntryKind::kUpdate || (entry.kind == EntryKind::kGet && has_partial_read);
   if (!entry.value.empty() && entry.kind != EntryKind::kPut)
     return invalid_argument("only a put takes a value");
-  if (!is_update && (!entry.operations.empty() || options.keep_going))
+  if (!has_operations && (!entry.operations.empty() || options.keep_going))
     return invalid_argument("only an update takes operations and keep_going");
   ByteWriter out(bytes);
   out.u8(static_cast<uint8_t>(entry.kind));
@@ -58,7 +65,7 @@ Status append_entry(const AtomicEntry& entry, std::string_view bucket, std::stri
   write_option(out, options.if_revision);
   write_option(
       out, options.ttl ? std::optional<uint64_t>(std::max<int64_t>(options.ttl->count(), 0)) : std::nullopt);
-  if (is_update) {
+  if (has_operations) {
     out.string(encode_update(entry.operations, options.keep_going));
   } else {
     out.string(entry.value);

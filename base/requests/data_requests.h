@@ -83,8 +83,10 @@ struct ClientGet {
   std::string key;
   uint32_t r = 0;
   bool values = true;  // false: only whether there are any
-  // Only within a node. The reply is an ExistsAnswer, and its `outcome` is that of one Operation::read().
+  // Only within a node. The reply is an ExistsAnswer with the results of `reads`, which see the join of the
+  // key's siblings.
   bool joined = false;
+  std::string reads = {};  // They are encoded like an update. Empty: one Operation::read().
   // A long context that the client remembers of the key. The reply's `seen` is the same context without the
   // entries that its marks cover.
   std::string seen = {};
@@ -96,6 +98,7 @@ struct ClientGet {
   // Only within a node. The get reads this node's copy, which has the caller's own writes whatever their w.
   bool reads_own_copy = false;
   bool is_of_restore = false;  // The node then doesn't count it as a client's (node/data_plane/idleness.h).
+  std::vector<std::string> entries = {};
 
   static constexpr RequestTraits kTraits{
       .name = "get", .effect = Effect::kRead, .role = Role::kRead, .served_by = ServedBy::kCoordinator};
@@ -181,8 +184,13 @@ struct ClientExplain {
   }
 };
 
+struct UpdateOutcome;  // base/requests/update_codec.h
+
 struct ExistsAnswer {
   bool found = false;
+  // Only for ClientGet::joined.
+  std::shared_ptr<const UpdateOutcome> read = {};
+  size_t read_bytes = 0;
 };
 
 // "9f86d081884c7d65.17@4a1b…": client, sequence, and the boot that the operation was first sent to.

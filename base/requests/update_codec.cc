@@ -1,10 +1,13 @@
 #include "base/requests/update_codec.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/bytes.h"
 #include "base/requests/key_program.h"
+#include "base/requests/partial_read.h"
 #include "base/text.h"
+#include "ringkv/whole_key_types.h"
 
 // A string is a varint length and its bytes. A list is a varint count and its elements.
 //
@@ -21,7 +24,7 @@ namespace {
 constexpr size_t kOperationBytesMin = 7;
 constexpr size_t kResultBytesMin = 3;
 // An empty entry takes two bytes here and 64 in memory.
-constexpr size_t kDecodedEntriesMax = size_t{1} << 20;
+constexpr size_t kDecodedEntriesMax = kImportEntriesMax;
 
 void write_signed(ByteWriter& out, int64_t number) {
   out.varint(static_cast<uint64_t>(number) << 1 ^ static_cast<uint64_t>(number >> 63));
@@ -70,7 +73,7 @@ std::vector<ValueEntry> read_entries(ByteReader& in, size_t& room) {
 
 Operation read_operation(ByteReader& in, size_t& room) {
   Operation operation;
-  operation.kind = read_kind(in, Operation::Kind::kAtMost);
+  operation.kind = read_kind(in, kPartialReadOperation);
   const uint8_t flags = read_byte_up_to(in, 0x1F);
   operation.if_absent = (flags & 1) != 0;
   operation.if_present = (flags & 2) != 0;
@@ -88,6 +91,7 @@ Operation read_operation(ByteReader& in, size_t& room) {
 // A field that a kind would ignore is a mistake of the caller. Returns an empty text if there is none.
 std::string_view mistake_in(const Operation& operation) {
   using Kind = Operation::Kind;
+  if (is_partial_read(operation)) return partial_read_in(operation) ? "" : "is a malformed read";
   const Kind kind = operation.kind;
   const bool takes_entries = kind >= Kind::kHashSet && kind != kProgramOperation;
   const bool counts = kind == Kind::kIncrement || kind == Kind::kHashIncrement || is_bound(operation);
@@ -129,7 +133,7 @@ std::string_view message_of(OperationFault fault) {
     case OperationFault::kOverflow:
       return "the result would not fit into 64 bits";
     case OperationFault::kTooLarge:
-      return "a string holds at most 16 MiB, and a hash or set at most 10,000 entries and 1 MiB";
+      return "a string holds at most 16 MiB, and a hash or set at most 100,000 entries and 10 MiB";
     case OperationFault::kInvalidExpiry:
       return "the time of expiry is out of range";
     case OperationFault::kLastWriterWins:
@@ -176,6 +180,14 @@ Result<Update> decode_update(std::string_view bytes) {
   return invalid_argument(
       cat("the update is malformed, has an operation that this release does not know, or has more than ",
           kDecodedEntriesMax, " entries"));
+}
+
+Result<std::vector<Operation>> decode_reads(std::string_view bytes) {
+  Result<Update> update = decode_update(bytes);
+  if (!update.ok()) return update.status();
+  if (!std::all_of(update->operations.begin(), update->operations.end(), is_read))
+    return invalid_argument("a get takes only operations that read");
+  return std::move(update->operations);
 }
 
 std::string encode_outcome(const UpdateOutcome& outcome) {

@@ -35,6 +35,8 @@ inline bool is_bound(const Operation& operation) {
 std::string encode_update(const std::vector<Operation>& operations, bool keep_going);
 // INVALID_ARGUMENT or TOO_LARGE, naming the operation, also if one makes no sense.
 Result<Update> decode_update(std::string_view bytes);
+// The same for operations that must all be reads.
+Result<std::vector<Operation>> decode_reads(std::string_view bytes);
 
 std::string encode_outcome(const UpdateOutcome& outcome);
 Result<UpdateOutcome> decode_outcome(std::string_view bytes);

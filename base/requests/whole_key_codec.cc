@@ -1,5 +1,5 @@
 // content:  type (1 byte), number of siblings, {value, expiry}, number of entries, {name, value}
-// import:   content
+// import:   content; a part has the byte 0x80 in front
 // run:      number of keys, {key, content}
 // page:     cursor, reason why it is degraded, {token (8 bytes), hash, key, content} up to the end
 // selected: cursor, reason, number of tokens, {token}, {bucket, token, hash, key, content} up to the end
@@ -16,6 +16,8 @@
 
 namespace ringkv {
 namespace {
+
+constexpr char kPartOfImport = '\x80';
 
 void write_content(const WholeKey& whole, ByteWriter& out) {
   out.u8(static_cast<uint8_t>(whole.type));
@@ -62,6 +64,8 @@ Status check_imported_entries(const WholeKey& whole, const std::string& subject)
   for (const ValueEntry& entry : whole.entries) {
     if (whole.type == ValueType::kSet && !entry.value.empty())
       return invalid_argument(subject + "a member of a set has no value");
+    if (entry.name.size() + entry.value.size() > kValueBytesMax)
+      return too_large(cat(subject, "an entry has at most ", human_bytes(kValueBytesMax)));
     bytes += entry.name.size() + entry.value.size();
   }
   if (whole.entries.size() <= kImportEntriesMax && bytes <= kImportEntriesBytesMax) return {};
@@ -73,8 +77,7 @@ Status check_imported_entries(const WholeKey& whole, const std::string& subject)
 // Reads keys up to the end. Each has its bucket in front, unless `buckets` is null.
 void read_keys(ByteReader& in, ExportPage& page, std::vector<std::string>* buckets) {
   constexpr size_t kExportedKeysMax = 100'000;
-  constexpr size_t kExportedEntriesMax = 2'000'000;
-  size_t entries_left = kExportedEntriesMax;
+  size_t entries_left = kImportEntriesMax;
   while (in.ok() && !in.at_end() && page.keys.size() < kExportedKeysMax) {
     if (buckets != nullptr) buckets->push_back(read_any_string(in));
     ExportedKey& exported = page.keys.emplace_back();
@@ -116,12 +119,27 @@ std::string encode_import(const WholeKey& whole) {
 
 Result<WholeKey> decode_import(std::string_view key, std::string_view bytes) {
   WholeKey whole{.key = std::string(key)};
-  ByteReader in(bytes);
+  ByteReader in(bytes.substr(is_part_of_import(bytes) ? 1 : 0));
   read_content(in, kImportEntriesMax, whole);
-  if (!in.finished()) return invalid_argument(cat("key ", display_key(key), ": the import is malformed"));
+  if (!in.finished() || entries_of_first_part(whole.entries) < whole.entries.size())
+    return invalid_argument(cat("key ", display_key(key), ": the import is malformed"));
   if (Status status = check_import(whole); !status.ok()) return status;
   return whole;
 }
+
+size_t entries_of_first_part(std::span<const ValueEntry> entries) {
+  constexpr size_t kStoredOverheadMax = 32;  // of one entry
+  size_t bytes = 0;
+  for (size_t count = 0; count < entries.size(); ++count) {
+    bytes += entries[count].name.size() + entries[count].value.size() + kStoredOverheadMax;
+    if (count > 0 && bytes > kValueBytesMax) return count;
+  }
+  return entries.size();
+}
+
+std::string encode_part_of_import(const WholeKey& part) { return kPartOfImport + encode_import(part); }
+
+bool is_part_of_import(std::string_view bytes) { return bytes.starts_with(kPartOfImport); }
 
 std::string encode_run_key(const WholeKey& whole) {
   std::string bytes;

@@ -17,6 +17,14 @@ std::string encode_import(const WholeKey& whole);
 // INVALID_ARGUMENT or TOO_LARGE, also if check_import() refuses the result.
 Result<WholeKey> decode_import(std::string_view key, std::string_view bytes);
 
+// Concurrent writes can make a hash or set larger than one version. It is then imported in parts, which
+// become siblings, and which readers join. This function returns how many of the first entries fit into one
+// version.
+size_t entries_of_first_part(std::span<const ValueEntry> entries);
+// Nodes of release 0.7.0 refuse such a part as malformed.
+std::string encode_part_of_import(const WholeKey& part);
+bool is_part_of_import(std::string_view bytes);
+
 // Returns what the key adds to a run.
 std::string encode_run_key(const WholeKey& whole);
 std::string encode_run(std::span<const std::string_view> encoded_keys);

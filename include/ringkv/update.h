@@ -20,8 +20,8 @@
 namespace ringkv {
 
 // Of one hash or set. The bytes are those of its names and values. Past a limit it can only shrink.
-inline constexpr size_t kValueEntriesMax = 10'000;
-inline constexpr size_t kValueEntriesBytesMax = size_t{1} << 20;
+inline constexpr size_t kValueEntriesMax = 100'000;
+inline constexpr size_t kValueEntriesBytesMax = size_t{10} << 20;
 // Of one update.
 inline constexpr size_t kUpdateOperationsMax = 65'536;
 

@@ -20,8 +20,8 @@ namespace ringkv {
 // can make a key larger than any single write may.
 inline constexpr size_t kImportSiblingsMax = 1000;
 inline constexpr size_t kImportBytesMax = size_t{71} << 20;  // of all siblings together
-inline constexpr size_t kImportEntriesMax = 100'000;
-inline constexpr size_t kImportEntriesBytesMax = size_t{10} << 20;
+inline constexpr size_t kImportEntriesMax = 2'000'000;
+inline constexpr size_t kImportEntriesBytesMax = kImportBytesMax;
 
 // This is the end of the year 9999. Updates, imports and exports replace any later expiry by it.
 inline constexpr uint64_t kExpiryMsMax = 253'402'300'799'999;

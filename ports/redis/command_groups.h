@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/requests/partial_read.h"
 #include "ports/redis/resp_command.h"
 #include "ports/redis/resp_errors.h"
 #include "ports/redis/resp_random.h"
@@ -56,13 +57,15 @@ inline Result<int64_t> resp_integer_argument(std::string_view argument) {
 }
 
 // Reads the key that a program runs on. A value of another type gives the fault kWrongType.
-inline OperationResult resp_read_as(ValueType type, ProgramKey& key) {
-  OperationResult result = key.apply(Operation::read());
+inline OperationResult resp_read_as(ValueType type, ProgramKey& key,
+                                    const Operation& read = Operation::read()) {
+  OperationResult result = key.apply(read);
   if (result.value && result.value->type != type) return {OperationFault::kWrongType};
   return result;
 }
 
 inline Result<Operation> resp_read_key(const RespQuestion&) { return Operation::read(); }
+inline Result<Operation> resp_read_size(const RespQuestion&) { return size_read(); }
 inline void resp_reply_ok(const RespAnswer&, RespWriter& out) { out.ok(); }
 inline void resp_reply_number(const RespAnswer& answer, RespWriter& out) { out.integer(answer.number()); }
 

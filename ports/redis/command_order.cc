@@ -35,9 +35,26 @@ std::optional<CommandOrder::Number> CommandOrder::take_startable() {
   return number;
 }
 
+std::optional<CommandOrder::Number> CommandOrder::next_behind(Number started) const {
+  const Keys& keys = entries_.at(started).keys;
+  const std::optional<Number> next = keys.size() == 1 ? key_order_.first_waiting(keys.front()) : std::nullopt;
+  return next && entries_.at(*next).keys.size() == 1 ? next : std::nullopt;
+}
+
+void CommandOrder::join(Number started, Number next) {
+  Entry& entry = entries_.at(started);
+  key_order_.give_up(entry.keys.front(), next);
+  entry.keys_named += entries_.extract(next).mapped().keys_named;
+  ++entry.unfinished;
+  joined_.emplace(next, started);
+}
+
 void CommandOrder::leave(Number number) {
   if (keyless_ == number) return keyless_.reset();
-  const auto left = entries_.extract(number);
+  if (const auto joined = joined_.extract(number)) number = joined.mapped();
+  const auto place = entries_.find(number);
+  if (--place->second.unfinished > 0) return;
+  const auto left = entries_.extract(place);
   const Entry& entry = left.mapped();
   keys_ -= entry.keys_named;
   std::ptrdiff_t freed = 0;

@@ -29,6 +29,11 @@ class CommandOrder {
   void enter(Number number, Keys keys);
   // Returns a command that may start now. Each command is returned only once.
   std::optional<Number> take_startable();
+  // If the started command has one key, this returns the next command of that key, provided that it has no
+  // other key.
+  std::optional<Number> next_behind(Number started) const;
+  // That next command starts now, and the caller keeps the two in order. Later ones wait for both.
+  void join(Number started, Number next);
   // The command must have been started.
   void leave(Number number);
 
@@ -37,9 +42,11 @@ class CommandOrder {
     Keys keys;  // without duplicates
     size_t keys_named = 0;
     size_t waits_for = 0;
+    size_t unfinished = 1;  // It also counts the commands that have joined this one.
   };
 
   std::unordered_map<Number, Entry> entries_;  // the unfinished commands that have keys
+  std::unordered_map<Number, Number> joined_;  // leads from a command to the one that it has joined
   KeyOrder<size_t> key_order_;
   size_t keys_ = 0;
   std::optional<Number> keyless_;

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "ports/redis/command_groups.h"
 #include "ports/redis/resp_errors.h"
@@ -21,6 +22,18 @@ Result<Operation> on_names(const RespQuestion& question) {
   for (size_t i = 2; i < question.arguments.size(); ++i)
     operation.entries.push_back({std::move(question.arguments[i])});
   return operation;
+}
+
+// The reply needs the names too.
+template <bool kWithValues>
+Result<Operation> read_named(const RespQuestion& question) {
+  std::vector<ValueEntry> names;
+  for (size_t i = 2; i < question.arguments.size(); ++i) names.push_back({question.arguments[i]});
+  return partial_read({.what = PartialRead::Of::kNamedEntries, .with_values = kWithValues}, std::move(names));
+}
+
+Result<Operation> read_all_names(const RespQuestion&) {
+  return partial_read({.what = PartialRead::Of::kAllEntries});
 }
 
 Result<Operation> on_hset(const RespQuestion& question) {
@@ -83,10 +96,6 @@ void reply_for_names(const RespAnswer& answer, RespWriter& out) {
   for (size_t i = 2; i < answer.arguments.size() && !out.is_full(); ++i) kWrite(named_entry(answer, i), out);
 }
 
-void reply_entry_count(const RespAnswer& answer, RespWriter& out) {
-  out.integer(std::ssize(answered_entries(answer)));
-}
-
 void reply_hgetall(const RespAnswer& answer, RespWriter& out) {
   out.map(answered_entries(answer).size());
   for (const ValueEntry& entry : answered_entries(answer)) {
@@ -111,7 +120,7 @@ void reply_smembers(const RespAnswer& answer, RespWriter& out) {
 RespCommands resp_hash_commands() {
   using On = RespOnKeys;
   constexpr RespKeyPlaces kOne = kRespOneKey;
-  const auto reads = [](auto reply) { return On{resp_read_key, reply, On::Reads::kHash}; };
+  const auto reads = [](auto read, auto reply) { return On{read, reply, On::Reads::kHash}; };
   return {
       {"hset", -4, kOne, kRespWrites, On{on_hset, resp_reply_number}, "Set fields of a hash"},
       {"hmset", -4, kOne, kRespWrites, On{on_hset, resp_reply_ok}, "Set fields of a hash"},
@@ -120,34 +129,44 @@ RespCommands resp_hash_commands() {
       {"hincrby", 4, kOne, kRespWrites, On{on_hincrby, resp_reply_number}, "Add to a counter in a hash"},
       {"hdel", -3, kOne, kRespWrites, On{on_names<Operation::Kind::kHashDelete>, resp_reply_number},
        "Delete fields of a hash"},
-      {"hget", 3, kOne, kRespReads, reads(&reply_for_name<write_field_value>), "Get a field of a hash"},
-      {"hmget", -3, kOne, kRespReads, reads(&reply_for_names<write_field_value>), "Get fields of a hash"},
-      {"hexists", 3, kOne, kRespReads, reads(&reply_for_name<write_presence>), "Tell whether a field exists"},
-      {"hstrlen", 3, kOne, kRespReads, reads(&reply_for_name<write_field_length>), "Get a field's length"},
-      {"hlen", 2, kOne, kRespReads, reads(&reply_entry_count), "Count the fields of a hash"},
-      {"hgetall", 2, kOne, kRespReads, reads(&reply_hgetall), "Get all fields and values of a hash"},
-      {"hkeys", 2, kOne, kRespReads, reads(&reply_parts<&ValueEntry::name>), "Get all fields of a hash"},
-      {"hvals", 2, kOne, kRespReads, reads(&reply_parts<&ValueEntry::value>), "Get all values of a hash"},
+      {"hget", 3, kOne, kRespReads, reads(&read_named<true>, &reply_for_name<write_field_value>),
+       "Get a field of a hash"},
+      {"hmget", -3, kOne, kRespReads, reads(&read_named<true>, &reply_for_names<write_field_value>),
+       "Get fields of a hash"},
+      {"hexists", 3, kOne, kRespReads, reads(&read_named<false>, &reply_for_name<write_presence>),
+       "Tell whether a field exists"},
+      {"hstrlen", 3, kOne, kRespReads, reads(&read_named<true>, &reply_for_name<write_field_length>),
+       "Get a field's length"},
+      {"hlen", 2, kOne, kRespReads, reads(&resp_read_size, &resp_reply_number), "Count the fields of a hash"},
+      {"hgetall", 2, kOne, kRespReads, reads(&resp_read_key, &reply_hgetall),
+       "Get all fields and values of a hash"},
+      {"hkeys", 2, kOne, kRespReads, reads(&read_all_names, &reply_parts<&ValueEntry::name>),
+       "Get all fields of a hash"},
+      {"hvals", 2, kOne, kRespReads, reads(&resp_read_key, &reply_parts<&ValueEntry::value>),
+       "Get all values of a hash"},
       {"hscan", -3, kOne, kRespReads, On{resp_scan_entries, resp_reply_scanned_entries, On::Reads::kHash},
-       "Get the matching fields of a hash, in one page"},
+       "Get a page of the fields of a hash"},
   };
 }
 
 RespCommands resp_set_commands() {
   using On = RespOnKeys;
   constexpr RespKeyPlaces kOne = kRespOneKey;
-  const auto reads = [](auto reply) { return On{resp_read_key, reply, On::Reads::kSet}; };
+  const auto reads = [](auto read, auto reply) { return On{read, reply, On::Reads::kSet}; };
   return {
       {"sadd", -3, kOne, kRespWrites, On{on_names<Operation::Kind::kSetAdd>, resp_reply_number},
        "Add members to a set"},
       {"srem", -3, kOne, kRespWrites, On{on_names<Operation::Kind::kSetRemove>, resp_reply_number},
        "Remove members from a set"},
-      {"smembers", 2, kOne, kRespReads, reads(&reply_smembers), "Get all members of a set"},
-      {"sismember", 3, kOne, kRespReads, reads(&reply_for_name<write_presence>), "Look for a member"},
-      {"smismember", -3, kOne, kRespReads, reads(&reply_for_names<write_presence>), "Look for members"},
-      {"scard", 2, kOne, kRespReads, reads(&reply_entry_count), "Count the members of a set"},
+      {"smembers", 2, kOne, kRespReads, reads(&resp_read_key, &reply_smembers), "Get all members of a set"},
+      {"sismember", 3, kOne, kRespReads, reads(&read_named<false>, &reply_for_name<write_presence>),
+       "Look for a member"},
+      {"smismember", -3, kOne, kRespReads, reads(&read_named<false>, &reply_for_names<write_presence>),
+       "Look for members"},
+      {"scard", 2, kOne, kRespReads, reads(&resp_read_size, &resp_reply_number),
+       "Count the members of a set"},
       {"sscan", -3, kOne, kRespReads, On{resp_scan_entries, resp_reply_scanned_entries, On::Reads::kSet},
-       "Get the matching members of a set, in one page"},
+       "Get a page of the members of a set"},
   };
 }
 

@@ -1,11 +1,13 @@
 #include "ports/redis/key_batch.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "base/limits.h"
+#include "base/requests/partial_read.h"
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "ports/redis/resp_counts.h"
@@ -13,15 +15,25 @@
 #include "ports/redis/resp_random.h"
 #include "ports/redis/scripts/program_codec.h"
 #include "ports/redis/scripts/script_commands.h"
+#include "storage/typed/state_reads.h"
 
 namespace ringkv {
 namespace {
 
-size_t memory_of_entries(const UpdateOutcome& outcome) {
+size_t memory_of_results(const UpdateOutcome& outcome) {
   size_t bytes = 0;
   for (const OperationResult& result : outcome.results)
-    bytes += result.value ? result.value->entries.size() * sizeof(ValueEntry) : 0;
+    bytes += result_bytes(result) + (result.value ? result.value->entries.size() * sizeof(ValueEntry) : 0);
   return bytes;
+}
+
+bool has_partial_reads(const std::vector<Operation>& operations) {
+  return std::any_of(operations.begin(), operations.end(), is_partial_read);
+}
+
+std::vector<Operation> with_whole_reads(std::vector<Operation> operations) {
+  std::replace_if(operations.begin(), operations.end(), is_partial_read, Operation::read());
+  return operations;
 }
 
 }  // namespace
@@ -36,20 +48,43 @@ Result<AtomicBatch::Entries> KeyBatch::first_entries(RespRun& run) {
   if (Status status = plan_all(run); !status.ok()) return status;
   Entries entries;
   for (Key& key : keys_) {
-    const std::string name(key.name);
-    entries.push_back(key.writes ? AtomicEntry::update(name, std::move(key.operations), {.keep_going = true})
-                                 : AtomicEntry::get(name));
+    AtomicEntry& entry = entries.emplace_back(AtomicEntry::get(std::string(key.name)));
+    if (key.writes) {
+      entry = AtomicEntry::update(
+          std::string(key.name),
+          has_older_member_ ? with_whole_reads(key.operations) : std::move(key.operations),
+          {.keep_going = true});
+    } else if (!has_older_member_ && has_partial_reads(key.operations)) {
+      entry.operations = std::move(key.operations);
+    }
   }
   return entries;
 }
 
 Result<AtomicBatch::Entries> KeyBatch::second_entries(RespRun&, std::vector<Outcome> outcomes) {
-  for (size_t i = 0; i < keys_.size(); ++i) keys_[i].outcome = std::move(outcomes[i].update);
+  for (size_t i = 0; i < keys_.size(); ++i) keep_outcome(keys_[i], std::move(outcomes[i].update));
   return Entries();
+}
+
+// The outcome is that of an update or an atomic entry.
+void KeyBatch::keep_outcome(Key& key, UpdateOutcome outcome) const {
+  if (has_older_member_ && has_partial_reads(key.operations)) {
+    outcome.results.resize(key.operations.size());
+    std::optional<TypedState> state;
+    if (!key.writes) state = state_to_read(outcome.results.front().value);
+    for (size_t i = 0; i < key.operations.size(); ++i) {
+      if (key.writes && !is_partial_read(key.operations[i])) continue;
+      if (key.writes) state = state_to_read(outcome.results[i].value);
+      outcome.results[i] = read_state(state, key.operations[i]);
+    }
+  }
+  key.outcome = std::make_shared<const UpdateOutcome>(std::move(outcome));
 }
 
 Status KeyBatch::plan_all(RespRun& run) {
   arrived_at_ms_ = static_cast<int64_t>(run.session().port.node.clock.wall_now() / 1000);
+  has_older_member_ = run.session().port.settings.may_have_older_member();
+  const RespRandomScope random(run.session().port.node.random);
   for (Command& command : commands_) {
     const Status mistake = plan(command, run.session());
     // The client will send the whole transaction again, so no part of it may be applied.
@@ -115,9 +150,16 @@ Status KeyBatch::plan_program(Command& command, size_t key_place, RespVersion ve
 void KeyBatch::add_operation(Command& command, RespKeyOperation&& planned, bool needs_value) {
   const size_t number = find_or_add_key(planned.key);
   Key& key = keys_[number];
-  command.places.push_back({number, key.operations.size()});
-  key.writes = key.writes || planned.operation.kind != Operation::Kind::kRead;
   key.needs_value = key.needs_value || needs_value;
+  const bool reads = is_read(planned.operation);
+  const bool reads_whole = planned.operation.kind == Operation::Kind::kRead;
+  if (reads_whole && key.whole_read) return command.places.push_back({number, *key.whole_read});
+  if (reads && !key.operations.empty() && key.operations.back() == planned.operation)
+    return command.places.push_back({number, key.operations.size() - 1});
+  command.places.push_back({number, key.operations.size()});
+  if (reads_whole) key.whole_read = key.operations.size();
+  if (!reads) key.whole_read.reset();
+  key.writes = key.writes || !reads;
   key.operations.push_back(std::move(planned.operation));
 }
 
@@ -153,10 +195,13 @@ Status KeyBatch::write_replies(RespRun& run) const {
 void KeyBatch::submit(RespRun& run, size_t tag) {
   const Key& key = keys_[tag];
   const std::string& bucket = run.session().selection.bucket();
-  if (key.writes)
-    return run.update(tag, bucket, key.name, key.operations, true,
-                      watched_ ? std::optional(watched_->revision) : std::nullopt);
-  if (key.needs_value) return run.read(tag, key.name);
+  if (key.writes) {
+    const std::optional<uint64_t> revision = watched_ ? std::optional(watched_->revision) : std::nullopt;
+    if (has_older_member_)
+      return run.update(tag, bucket, key.name, with_whole_reads(key.operations), true, revision);
+    return run.update(tag, bucket, key.name, key.operations, true, revision);
+  }
+  if (key.needs_value) return run.read(tag, key.name, key.operations);
   run.submit(tag, {ClientGet{.bucket = bucket, .key = std::string(key.name), .values = false},
                    kRequestTimeoutDefault});
 }
@@ -164,7 +209,7 @@ void KeyBatch::submit(RespRun& run, size_t tag) {
 // Only the revision 0 can come back. The key may then have existed while the commands read it.
 bool KeyBatch::has_changed(const GetResult& got) const {
   if (revision_in(got.context.bytes()) != watched_->revision) return true;
-  return watched_->revision == 0 && !keys_.empty() && keys_[0].outcome.results[0].number != 0;
+  return watched_->revision == 0 && !keys_.empty() && keys_[0].outcome->results[0].value;
 }
 
 Status KeyBatch::on_reply(RespRun& run, size_t tag, const ClientReply& reply) {
@@ -181,21 +226,28 @@ Status KeyBatch::on_reply(RespRun& run, size_t tag, const ClientReply& reply) {
     RespPort::Totals& totals = run.session().port.totals;
     ++(exists->found ? totals.hits : totals.misses);
   }
-  if (!key.writes && !key.needs_value) {
-    key.outcome.results.push_back({.number = std::get<ExistsAnswer>(reply.body).found ? 1 : 0});
-    return advance(run);
-  }
-  Result<UpdateOutcome> outcome = decode_outcome(reply.outcome);
-  if (!outcome.ok()) return outcome.status();
-  if (outcome->results.size() != (key.writes ? key.operations.size() : 1))
-    return corruption("the node sent a wrong number of results");
-  key.outcome = *std::move(outcome);
+  if (Status status = take_outcome(key, reply); !status.ok()) return status;
   // The last result is used at once, and need not be counted.
   if (run.unanswered() > 0 || submitted_ < keys_.size() || must_get_revision_) {
-    if (Status status = run.hold(reply.outcome.size() + memory_of_entries(key.outcome)); !status.ok())
-      return status;
+    if (Status status = run.hold(memory_of_results(*key.outcome)); !status.ok()) return status;
   }
   return advance(run);
+}
+
+Status KeyBatch::take_outcome(Key& key, const ClientReply& reply) const {
+  if (key.writes) {
+    Result<UpdateOutcome> outcome = decode_outcome(reply.outcome);
+    if (!outcome.ok()) return outcome.status();
+    keep_outcome(key, *std::move(outcome));
+  } else if (key.needs_value) {
+    key.outcome = std::get<ExistsAnswer>(reply.body).read;
+  } else {
+    const bool found = std::get<ExistsAnswer>(reply.body).found;
+    key.outcome = std::make_shared<const UpdateOutcome>(
+        UpdateOutcome{.results = {{.value = found ? std::optional(Value()) : std::nullopt}}});
+  }
+  if (key.outcome->results.size() == key.operations.size()) return {};
+  return corruption("the node sent a wrong number of results");
 }
 
 void KeyBatch::reply(const Command& command, RespRun& run) const {
@@ -208,8 +260,8 @@ void KeyBatch::reply(const Command& command, RespRun& run) const {
   auto now_ms = static_cast<uint64_t>(arrived_at_ms_);
   for (const Place& place : command.places) {
     const Key& key = keys_[place.key];
-    if (results.empty()) now_ms = key.outcome.now_ms;
-    results.push_back(&key.outcome.results[key.writes ? place.operation : 0]);
+    if (results.empty()) now_ms = key.outcome->now_ms;
+    results.push_back(&key.outcome->results[place.operation]);
   }
   const RespAnswer answer{command.call.arguments, results, arrived_at_ms_, now_ms};
   if (command.is_program) {

@@ -1,6 +1,7 @@
 // Runs one command of the Redis port, or several commands of a transaction, with one request for each key.
 //
 // The operations on a key form one update, so they are atomic. If they only read, one get serves them all.
+// Reads of the whole value with no write between them share one result.
 //
 // After WATCH, the update has the watched revision as its condition. A batch that only reads fetches the
 // key's revision after the read. Revisions never repeat, so if the key still has the watched revision, the
@@ -13,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,7 +59,8 @@ class KeyBatch final : public RespJob, public AtomicBatch {
     std::vector<Operation> operations = {};
     bool writes = false;
     bool needs_value = false;
-    UpdateOutcome outcome = {};
+    std::optional<size_t> whole_read = {};  // the operation that has read the value since the last write
+    std::shared_ptr<const UpdateOutcome> outcome = {};
   };
   struct Place {
     size_t key = 0;
@@ -78,6 +81,8 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   void add_operation(Command& command, RespKeyOperation&& planned, bool needs_value);
   size_t find_or_add_key(std::string_view name);
   Status advance(RespRun& run);
+  Status take_outcome(Key& key, const ClientReply& reply) const;
+  void keep_outcome(Key& key, UpdateOutcome outcome) const;
   bool has_changed(const GetResult& got) const;
   void submit(RespRun& run, size_t tag);
   void reply(const Command& command, RespRun& run) const;
@@ -90,6 +95,8 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   int64_t arrived_at_ms_ = 0;
   std::optional<RespWatchedKey> watched_;
   bool must_get_revision_ = false;
+  // Updates and atomic entries then read whole values, from which the port answers the partial reads.
+  bool has_older_member_ = false;
 };
 
 }  // namespace ringkv

@@ -78,11 +78,16 @@ void reply_sum(const RespAnswer& answer, RespWriter& out) {
   out.integer(sum);
 }
 
+void reply_existing(const RespAnswer& answer, RespWriter& out) {
+  const auto exists = [](const OperationResult* result) { return result->value.has_value(); };
+  out.integer(std::count_if(answer.results.begin(), answer.results.end(), exists));
+}
+
 template <bool kIfAbsent>
 void run_rename(const RespArguments&, std::span<ProgramKey* const> keys, RespWriter& out) {
   std::optional<Value> value = keys[0]->apply(Operation::read()).value;
   if (!value) return out.error("ERR no such key");
-  const bool moves = keys[0] != keys[1] && !(kIfAbsent && keys[1]->apply(Operation::read()).value);
+  const bool moves = keys[0] != keys[1] && !(kIfAbsent && keys[1]->apply(size_read()).value);
   if (moves) {
     for (const Operation& operation : resp_operations_that_store(*std::move(value)))
       keys[1]->apply(operation);
@@ -122,16 +127,13 @@ class RenameJob final : public RespJob {
   enum Step : uint8_t { kRead, kStore, kDelete };
 
   Status on_read(RespRun& run, const ClientReply& reply) {
-    Result<UpdateOutcome> outcome = decode_outcome(reply.outcome);
-    if (!outcome.ok()) return outcome.status();
-    std::optional<Value>& value = outcome->results.at(0).value;
+    const std::optional<Value>& value = std::get<ExistsAnswer>(reply.body).read->results.front().value;
     if (!value) {
       run.out().error("ERR no such key");
     } else if (from_ == to_) {
       run.out().ok();
     } else {
-      run.update(kStore, run.session().selection.bucket(), to_, resp_operations_that_store(*std::move(value)),
-                 false);
+      run.update(kStore, run.session().selection.bucket(), to_, resp_operations_that_store(*value), false);
     }
     return {};
   }
@@ -154,7 +156,7 @@ RespCommands resp_key_commands() {
   constexpr RespKeyPlaces kOne = kRespOneKey;
   constexpr Expiry::Kind kAfter = Expiry::Kind::kAfter;
   constexpr Expiry::Kind kAt = Expiry::Kind::kAt;
-  const On count_keys{resp_read_key, reply_sum, On::Reads::kExistence};
+  const On count_keys{resp_read_size, reply_existing, On::Reads::kExistence};
   return {
       {"del", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
       {"unlink", -2, kRespAllKeys, kRespWrites, On{on_del, reply_sum}, "Delete keys"},
@@ -162,7 +164,7 @@ RespCommands resp_key_commands() {
        "Count the given keys that exist"},
       {"touch", -2, kRespAllKeys, kRespReads | kRespAtomicOrRefused, count_keys,
        "Count the given keys that exist"},
-      {"type", 2, kOne, kRespReads, On{resp_read_key, reply_type}, "Get the type of a key"},
+      {"type", 2, kOne, kRespReads, On{resp_read_size, reply_type}, "Get the type of a key"},
       {"rename", 3, {1, 2, 1}, kRespWrites, make_rename, "Rename a key", run_rename<false>},
       {"renamenx", 3, {1, 2, 1}, kRespWrites, kRespOnlyAtomic, "Rename to a new key", run_rename<true>},
       {"expire", -3, kOne, kRespWrites, On{on_expire<kAfter, kInSeconds>, resp_reply_number},
@@ -174,13 +176,13 @@ RespCommands resp_key_commands() {
       {"pexpireat", -3, kOne, kRespWrites, On{on_expire<kAt, kInMilliseconds>, resp_reply_number},
        "Let a key expire at a Unix time in milliseconds"},
       {"persist", 2, kOne, kRespWrites, On{on_persist, resp_reply_number}, "Remove the expiry of a key"},
-      {"ttl", 2, kOne, kRespReads, On{resp_read_key, reply_expiry<kAfter, kInSeconds>},
+      {"ttl", 2, kOne, kRespReads, On{resp_read_size, reply_expiry<kAfter, kInSeconds>},
        "Get the seconds until a key expires"},
-      {"pttl", 2, kOne, kRespReads, On{resp_read_key, reply_expiry<kAfter, kInMilliseconds>},
+      {"pttl", 2, kOne, kRespReads, On{resp_read_size, reply_expiry<kAfter, kInMilliseconds>},
        "Get the milliseconds until a key expires"},
-      {"expiretime", 2, kOne, kRespReads, On{resp_read_key, reply_expiry<kAt, kInSeconds>},
+      {"expiretime", 2, kOne, kRespReads, On{resp_read_size, reply_expiry<kAt, kInSeconds>},
        "Get the Unix time in seconds at which a key expires"},
-      {"pexpiretime", 2, kOne, kRespReads, On{resp_read_key, reply_expiry<kAt, kInMilliseconds>},
+      {"pexpiretime", 2, kOne, kRespReads, On{resp_read_size, reply_expiry<kAt, kInMilliseconds>},
        "Get the Unix time in milliseconds at which a key expires"},
   };
 }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "base/requests/admin_requests.h"
 #include "base/requests/update_codec.h"
@@ -127,9 +129,9 @@ ClientReply MissingDatabases::empty_reply_to(const ClientRequest& request) const
     reply.body = GetResult();
   } else {
     UpdateOutcome outcome{.now_ms = session_.port.node.clock.wall_now() / 1000};
-    outcome.results.emplace_back();
-    reply.body = ExistsAnswer{false};
-    reply.outcome = encode_outcome(outcome);
+    const Result<std::vector<Operation>> reads = decode_reads(get->reads);
+    outcome.results.resize(reads.ok() ? reads->size() : 1);
+    reply.body = ExistsAnswer{.read = std::make_shared<const UpdateOutcome>(std::move(outcome))};
   }
   return reply;
 }

@@ -23,20 +23,28 @@ constexpr int64_t kRepeatedEntriesMax = 100'000;
 
 using ChosenEntries = std::vector<const ValueEntry*>;
 
-// A positive count chooses distinct entries, and at most all of them. A negative one chooses exactly that
-// many.
-ChosenEntries choose_entries(const Value* value, int64_t count) {
+Operation sample_read(int64_t count, bool with_values) {
+  return partial_read({.what = PartialRead::Of::kSample,
+                       .with_values = with_values,
+                       .first = static_cast<int64_t>(resp_random_below(std::numeric_limits<int64_t>::max())),
+                       .count = static_cast<uint64_t>(count < 0 ? -count : count)});
+}
+
+// A positive count chooses all of the sample. A negative one makes that many independent draws from all
+// entries of the key. Each draw either repeats an entry, or takes the next one of the sample.
+ChosenEntries choose_entries(const OperationResult& sample, int64_t count) {
   ChosenEntries chosen;
-  if (value == nullptr || value->entries.empty()) return chosen;
-  const std::vector<ValueEntry>& entries = value->entries;
-  if (count < 0) {
-    for (; count < 0; ++count) chosen.push_back(&entries[resp_random_below(entries.size())]);
+  if (!sample.value || sample.value->entries.empty()) return chosen;
+  const std::vector<ValueEntry>& entries = sample.value->entries;
+  if (count >= 0) {
+    for (const ValueEntry& entry : entries) chosen.push_back(&entry);
     return chosen;
   }
-  for (const ValueEntry& entry : entries) chosen.push_back(&entry);
-  const size_t wanted = std::min(static_cast<size_t>(count), entries.size());
-  for (size_t i = 0; i < wanted; ++i) std::swap(chosen[i], chosen[i + resp_random_below(chosen.size() - i)]);
-  chosen.resize(wanted);
+  for (size_t drawn = 0; count < 0; ++count) {
+    const size_t draw = resp_random_below(std::max<uint64_t>(sample.number, 1));
+    const size_t place = draw < drawn ? draw : drawn++;
+    chosen.push_back(&entries[std::min(place, entries.size() - 1)]);
+  }
   return chosen;
 }
 
@@ -54,25 +62,25 @@ Result<int64_t> random_count_from(std::string_view argument) {
   return count;
 }
 
-Result<Operation> read_for_count(int64_t count) {
+Result<Operation> read_for_count(int64_t count, bool with_values) {
   if (count < -kRepeatedEntriesMax)
     return invalid_argument(
         cat("value is out of range, a negative count may ask for at most ", kRepeatedEntriesMax, " entries"));
-  return Operation::read();
+  return sample_read(count, with_values);
 }
 
 Result<Operation> on_srandmember(const RespQuestion& question) {
   const RespArguments& arguments = question.arguments;
-  if (arguments.size() == 2) return Operation::read();
+  if (arguments.size() == 2) return sample_read(1, false);
   if (arguments.size() > 3) return resp_syntax_error();
   const Result<int64_t> count = random_count_from(arguments[2]);
   if (!count.ok()) return count.status();
-  return read_for_count(*count);
+  return read_for_count(*count, /*with_values=*/arguments.size() == 4);
 }
 
 Result<Operation> on_hrandfield(const RespQuestion& question) {
   const RespArguments& arguments = question.arguments;
-  if (arguments.size() == 2) return Operation::read();
+  if (arguments.size() == 2) return sample_read(1, false);
   const Result<int64_t> count = random_count_from(arguments[2]);
   if (!count.ok()) return count.status();
   if (arguments.size() > 3) {
@@ -81,12 +89,13 @@ Result<Operation> on_hrandfield(const RespQuestion& question) {
     constexpr int64_t kPairsMax = std::numeric_limits<int64_t>::max() / 2;
     if (*count > kPairsMax || *count < -kPairsMax) return invalid_argument("value is out of range");
   }
-  return read_for_count(*count);
+  return read_for_count(*count, /*with_values=*/arguments.size() == 4);
 }
 
 void reply_random_entries(const RespAnswer& answer, RespWriter& out) {
-  if (answer.arguments.size() == 2) return write_only_choice(choose_entries(answer.value(), 1), out);
-  const ChosenEntries chosen = choose_entries(answer.value(), *resp_integer_argument(answer.arguments[2]));
+  if (answer.arguments.size() == 2) return write_only_choice(choose_entries(*answer.results[0], 1), out);
+  const ChosenEntries chosen =
+      choose_entries(*answer.results[0], *resp_integer_argument(answer.arguments[2]));
   const bool with_values = answer.arguments.size() == 4;
   const bool nests_pairs = with_values && out.version() == RespVersion::k3;
   out.array(with_values && !nests_pairs ? 2 * chosen.size() : chosen.size());
@@ -103,10 +112,10 @@ void run_spop(const RespArguments& arguments, ProgramKey& key, RespWriter& out) 
   const bool has_count = arguments.size() == 3;
   const std::optional<int64_t> count = has_count ? resp_integer_from(arguments[2]) : 1;
   if (!count || *count < 0) return out.error("ERR value is out of range, must be positive");
-  const OperationResult old = resp_read_as(ValueType::kSet, key);
+  const OperationResult old = resp_read_as(ValueType::kSet, key, sample_read(*count, false));
   if (old.fault != OperationFault::kNone) return out.error(resp_error(old.fault, "spop"));
 
-  const ChosenEntries chosen = choose_entries(old.value ? &*old.value : nullptr, *count);
+  const ChosenEntries chosen = choose_entries(old, *count);
   if (!chosen.empty()) {
     Operation removal{.kind = Operation::Kind::kSetRemove};
     for (const ValueEntry* entry : chosen) removal.entries.push_back(*entry);

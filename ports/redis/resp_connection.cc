@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "base/environment/listeners.h"
 #include "base/text.h"
@@ -136,6 +137,7 @@ void RespConnection::accept(RespTask task, size_t bytes_behind) {
   if (task.may_write) writes_end_ = number + 1;
   if (task.job != nullptr) order_.enter(number, std::move(task.keys));
   runs_.emplace_back(shared_, number, std::move(task.job), std::move(task.reply), task.argument_bytes);
+  if (task.is_joinable) runs_.back().mark_as_joinable();
   if (task.may_write) {
     const Time now = node().clock.now();
     const Time arrived_at = node().transport.arrival_of(session_.id, bytes_behind, now);
@@ -187,14 +189,23 @@ void RespConnection::on_reply(uint64_t request, const ClientReply& reply) {
     return advance();
   }
   const std::optional<ClientReply> of_empty_database = missing_databases_.replace(request, reply);
+  const ClientReply& effective = of_empty_database ? *of_empty_database : reply;
+  if (const std::optional<JoinedWrites::Replies> replies = joined_writes_.on_reply(request, effective)) {
+    for (const auto& [own_request, own_reply] : *replies) deliver(own_request, own_reply);
+  } else {
+    deliver(request, effective);
+  }
+  advance();
+}
+
+void RespConnection::deliver(uint64_t request, const ClientReply& reply) {
   const uint64_t number = RespRun::number_of_run(request);
   RespRun* run = find_run(number);
   const bool has_reserved_room = repeated_reads_.erase(request) > 0;
   if (run == nullptr || run->is_done()) return;  // It was given up.
-  if (!has_reserved_room && postpone_if_no_room(*run, request, reply)) return advance();
-  run->on_reply(request, of_empty_database ? *of_empty_database : reply);
+  if (!has_reserved_room && postpone_if_no_room(*run, request, reply)) return;
+  run->on_reply(request, reply);
   if (run->is_done()) order_.leave(number);
-  advance();
 }
 
 // The first run doesn't count the results of later ones, because those can't leave before its own.
@@ -208,7 +219,8 @@ bool RespConnection::has_room_for_result(uint64_t request, size_t bytes) const {
 }
 
 bool RespConnection::postpone_if_no_room(const RespRun& run, uint64_t request, const ClientReply& reply) {
-  const size_t bytes = reply.outcome.size();
+  const auto* read = std::get_if<ExistsAnswer>(&reply.body);
+  const size_t bytes = read == nullptr ? reply.outcome.size() : read->read_bytes;
   if (bytes <= DoorBudget::kSmallBytesMax || !is_connected() || !run.can_repeat(request) ||
       has_room_for_result(request, bytes))
     return false;
@@ -231,6 +243,24 @@ bool RespConnection::repeat_postponed_read() {
   return true;
 }
 
+// The outbox is empty. The writes that wait directly behind this one start with it.
+void RespConnection::start(uint64_t number) {
+  RespRun& run = *find_run(number);
+  size_t bytes = run.held_bytes();
+  run.start();
+  if (run.is_done()) return order_.leave(number);
+  if (!run.is_joinable()) return;
+  while (const std::optional<uint64_t> next = order_.next_behind(number)) {
+    RespRun& behind = *find_run(*next);
+    bytes += behind.held_bytes();
+    if (!behind.is_joinable() || bytes > JoinedWrites::kBytesMax) break;
+    order_.join(number, *next);
+    behind.start();
+    if (behind.is_done()) order_.leave(*next);
+  }
+  joined_writes_.join_outbox();
+}
+
 // The node may answer from within submit_numbered(). This loop then goes on, so that nothing recurses.
 void RespConnection::advance() {
   if (std::exchange(is_advancing_, true)) return;
@@ -248,9 +278,7 @@ void RespConnection::advance() {
           *session_.caller, std::move(next.request),
           {.connection = session_.id, .request = next.number, .door = kRespListener.id});
     } else if (const std::optional<uint64_t> number = order_.take_startable()) {
-      RespRun& run = *find_run(*number);
-      run.start();
-      if (run.is_done()) order_.leave(*number);
+      start(*number);
     } else if (!repeat_postponed_read()) {
       break;
     }
@@ -268,6 +296,7 @@ void RespConnection::write_replies() {
   // A run that was given up may never get its replies.
   while (!repeated_reads_.empty() && RespRun::number_of_run(repeated_reads_.begin()->first) < first_run_)
     repeated_reads_.erase(repeated_reads_.begin());
+  joined_writes_.forget_before(first_run_);
   if (has_paused_reading_ && !must_pause_reading()) {
     has_paused_reading_ = false;
     node().transport.resume_reading(session_.id);

@@ -21,6 +21,7 @@
 #include "ports/progress_watch.h"
 #include "ports/redis/command_order.h"
 #include "ports/redis/input_arrivals.h"
+#include "ports/redis/joined_writes.h"
 #include "ports/redis/missing_databases.h"
 #include "ports/redis/resp_dispatcher.h"
 #include "ports/redis/resp_run.h"
@@ -89,6 +90,8 @@ class RespConnection {
   bool has_room_for_result(uint64_t request, size_t bytes) const;
   bool postpone_if_no_room(const RespRun& run, uint64_t request, const ClientReply& reply);
   bool repeat_postponed_read();
+  void deliver(uint64_t request, const ClientReply& reply);
+  void start(uint64_t number);
   void advance();
   void write_replies();
   void write_reply(RespRun& run);
@@ -103,6 +106,7 @@ class RespConnection {
   CommandOrder order_;
   RespRun::Shared shared_;
   MissingDatabases missing_databases_{session_, shared_.outbox};
+  JoinedWrites joined_writes_{session_, shared_.outbox};
   std::deque<RespRun> runs_;  // in the order of their commands
   uint64_t first_run_ = 0;    // the number of runs_.front()
   uint64_t writes_end_ = 0;   // Runs with this number or a higher one don't write.

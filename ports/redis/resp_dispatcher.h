@@ -25,6 +25,7 @@ struct RespTask {
   CommandOrder::Keys keys = {};
   size_t argument_bytes = 0;
   bool may_write = false;
+  bool is_joinable = false;  // as in RespRun
   std::string reply = {};
   Then then = Then::kGoOn;
 };

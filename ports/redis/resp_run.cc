@@ -101,8 +101,12 @@ void RespRun::submit(size_t tag, ClientRequest request) {
   shared_.outbox.push_back({number_ << kRunShift | tag << 1 | (is_write ? 1U : 0U), std::move(request)});
 }
 
-void RespRun::read(size_t tag, std::string_view key) {
-  submit(tag, {ClientGet{.bucket = session().selection.bucket(), .key = std::string(key), .joined = true},
+void RespRun::read(size_t tag, std::string_view key, const std::vector<Operation>& reads) {
+  const bool is_one_whole_read = reads.size() == 1 && reads.front().kind == Operation::Kind::kRead;
+  submit(tag, {ClientGet{.bucket = session().selection.bucket(),
+                         .key = std::string(key),
+                         .joined = true,
+                         .reads = is_one_whole_read ? "" : encode_update(reads, false)},
                kRequestTimeoutDefault});
 }
 

@@ -78,6 +78,10 @@ class RespRun {
   // When a command that may write has arrived. Unlike its timeout, this includes all later delays.
   void set_write_arrival(Time arrived_at) { write_arrival_ = arrived_at; }
   std::optional<Time> write_arrival() const { return write_arrival_; }
+  // The command is one update of one key, and may be sent together with the like (joined_writes.h).
+  void mark_as_joinable() { is_joinable_ = true; }
+  bool is_joinable() const { return is_joinable_; }
+  size_t held_bytes() const { return held_bytes_; }
   void start();
   void on_reply(uint64_t request, const ClientReply& reply);
   bool can_repeat(uint64_t request) const { return failure_.ok() && job_->can_repeat(tag_of(request)); }
@@ -98,8 +102,8 @@ class RespRun {
   RespSession& session() const { return shared_.session; }
   RespWriter out() { return {reply_, shared_.session.version}; }
   void submit(size_t tag, ClientRequest request);
-  // The reply has the outcome of one Operation::read().
-  void read(size_t tag, std::string_view key);
+  // The reply is an ExistsAnswer with the results of the reads.
+  void read(size_t tag, std::string_view key, const std::vector<Operation>& reads);
   void update(size_t tag, std::string_view bucket, std::string_view key,
               const std::vector<Operation>& operations, bool keep_going,
               std::optional<uint64_t> if_revision = std::nullopt);
@@ -128,6 +132,7 @@ class RespRun {
   std::optional<Time> write_arrival_;
   Duration socket_wait_{};
   bool may_have_written_ = false;
+  bool is_joinable_ = false;
   size_t result_bytes_ = 0;
   size_t held_bytes_ = 0;  // as counted in the connection's memory
 };

@@ -61,20 +61,19 @@ void run_incrbyfloat(const RespArguments& arguments, ProgramKey& key, RespWriter
 }
 
 // A missing hash or field counts as 0.
-std::optional<long double> float_in_field(const std::optional<Value>& hash, const std::string& field) {
-  if (!hash) return 0.0L;
-  const auto found = std::find_if(hash->entries.begin(), hash->entries.end(),
-                                  [&](const ValueEntry& entry) { return entry.name == field; });
-  return found == hash->entries.end() ? 0.0L : resp_float_from(found->value);
+std::optional<long double> float_in_field(const std::optional<Value>& read) {
+  return !read || read->entries.empty() ? 0.0L : resp_float_from(read->entries.front().value);
 }
 
 void run_hincrbyfloat(const RespArguments& arguments, ProgramKey& key, RespWriter& out) {
   const std::optional<long double> amount = resp_float_from(arguments[3]);
   if (!amount) return out.error(kNotAFloatError);
   if (std::isinf(*amount)) return out.error("ERR value is NaN or Infinity");
-  const OperationResult old = resp_read_as(ValueType::kHash, key);
+  const OperationResult old = resp_read_as(
+      ValueType::kHash, key,
+      partial_read({.what = PartialRead::Of::kNamedEntries, .with_values = true}, {{arguments[2]}}));
   if (old.fault != OperationFault::kNone) return out.error(resp_error(old.fault, "hincrbyfloat"));
-  const std::optional<long double> present = float_in_field(old.value, arguments[2]);
+  const std::optional<long double> present = float_in_field(old.value);
   if (!present) return out.error("ERR hash value is not a float");
   if (!std::isfinite(*present + *amount)) return out.error(kInfiniteSumError);
 

@@ -57,7 +57,12 @@ Result<RespScanOptions> resp_scan_options(const RespArguments& arguments) {
 Result<Operation> resp_scan_entries(const RespQuestion& question) {
   const Result<uint64_t> cursor = resp_cursor_from(question.arguments[2]);
   if (!cursor.ok()) return cursor.status();
-  return Operation::read();
+  const Result<RespScanOptions> options = scan_options_from(question.arguments, 3, false);
+  if (!options.ok()) return size_read();
+  return partial_read({.what = PartialRead::Of::kPage,
+                       .with_values = true,
+                       .first = static_cast<int64_t>(*cursor),
+                       .count = static_cast<uint64_t>(options->count)});
 }
 
 // Redis looks at the options only if the key exists.
@@ -73,7 +78,7 @@ void resp_reply_scanned_entries(const RespAnswer& answer, RespWriter& out) {
     }
   }
   out.array(2);
-  out.bulk("0");
+  out.bulk(std::to_string(answer.number()));
   out.array(page.size());
   for (const std::string_view bytes : page) out.bulk(bytes);
 }

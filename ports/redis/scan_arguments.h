@@ -25,8 +25,7 @@ Result<uint64_t> resp_cursor_from(const std::string& argument);
 // Reads the options of SCAN.
 Result<RespScanOptions> resp_scan_options(const RespArguments& arguments);
 
-// These two functions implement HSCAN and SSCAN. They answer in one page, whatever the cursor and the count
-// are.
+// These two functions implement HSCAN and SSCAN. As in Redis, MATCH filters a page after it was read.
 Result<Operation> resp_scan_entries(const RespQuestion& question);
 void resp_reply_scanned_entries(const RespAnswer& answer, RespWriter& out);
 

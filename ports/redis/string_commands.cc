@@ -1,8 +1,8 @@
 // The commands of the Redis port on strings and counters.
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -104,7 +104,7 @@ void run_msetnx(const RespArguments& arguments, std::span<ProgramKey* const> key
   for (size_t i = 0; i < keys.size(); ++i) {
     const Status status = check_value(arguments[2 * i + 1], arguments[2 * i + 2].size());
     if (!status.ok()) return out.error(resp_error(status));
-    if (keys[i]->apply(Operation::read()).value) return out.integer(0);
+    if (keys[i]->apply(size_read()).value) return out.integer(0);
   }
   for (size_t i = 0; i < keys.size(); ++i) keys[i]->apply(Operation::set(arguments[2 * i + 2]));
   out.integer(1);
@@ -128,9 +128,10 @@ Result<Operation> on_append(const RespQuestion& question) {
 }
 
 Result<Operation> on_getrange(const RespQuestion& question) {
-  if (!resp_integer_from(question.arguments[2]) || !resp_integer_from(question.arguments[3]))
-    return resp_not_an_integer();
-  return Operation::read();
+  const std::optional<int64_t> first = resp_integer_from(question.arguments[2]);
+  const std::optional<int64_t> last = resp_integer_from(question.arguments[3]);
+  if (!first || !last) return resp_not_an_integer();
+  return partial_read({.what = PartialRead::Of::kBytes, .first = *first, .last = *last});
 }
 
 Result<Operation> on_incr(const RespQuestion&) { return Operation::increment(1); }
@@ -167,21 +168,8 @@ void reply_getex(const RespAnswer& answer, RespWriter& out) {
   reply_string(answer, out);
 }
 
-void reply_strlen(const RespAnswer& answer, RespWriter& out) {
-  out.integer(answer.value() == nullptr ? 0 : std::ssize(answer.value()->bytes));
-}
-
 void reply_getrange(const RespAnswer& answer, RespWriter& out) {
-  const std::string_view bytes = answer.value() == nullptr ? std::string_view() : answer.value()->bytes;
-  const int64_t size = std::ssize(bytes);
-  int64_t first = *resp_integer_argument(answer.arguments[2]);
-  int64_t last = *resp_integer_argument(answer.arguments[3]);
-  if (first < 0 && last < 0 && first > last) return out.bulk("");
-  if (first < 0) first = std::max<int64_t>(0, size + first);
-  if (last < 0) last = std::max<int64_t>(0, size + last);
-  last = std::min(last, size - 1);
-  if (first > last) return out.bulk("");
-  out.bulk(bytes.substr(static_cast<size_t>(first), static_cast<size_t>(last - first + 1)));
+  out.bulk(answer.value() == nullptr ? std::string_view() : answer.value()->bytes);
 }
 
 void reply_mget(const RespAnswer& answer, RespWriter& out) {
@@ -204,7 +192,8 @@ RespCommands resp_string_commands() {
   constexpr RespKeyPlaces kOne = kRespOneKey;
   return {
       {"get", 2, kOne, kRespReads, On{resp_read_key, reply_string, kString}, "Get a string"},
-      {"strlen", 2, kOne, kRespReads, On{resp_read_key, reply_strlen, kString}, "Get the length of a string"},
+      {"strlen", 2, kOne, kRespReads, On{resp_read_size, resp_reply_number, kString},
+       "Get the length of a string"},
       {"getrange", 4, kOne, kRespReads, On{on_getrange, reply_getrange, kString}, "Get a part of a string"},
       {"mget", -2, kRespAllKeys, kRespReads | kRespAtomicOrRefused, On{resp_read_key, reply_mget},
        "Get strings"},

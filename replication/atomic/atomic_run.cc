@@ -12,7 +12,7 @@
 #include "replication/atomic/intent.h"
 #include "replication/atomic/settlement.h"
 #include "storage/record/record_codec.h"
-#include "storage/typed/typed_view.h"
+#include "storage/typed/state_reads.h"
 
 namespace ringkv {
 namespace {
@@ -33,11 +33,15 @@ Status aborted_by_others() {
   return unavailable("the atomic write was aborted by other requests for its keys; nothing was written");
 }
 
+std::string reads_of_entry(const EncodedEntry& get) {
+  return get.payload.empty() ? encode_update({Operation::read()}, false) : std::string(get.payload);
+}
+
 WriteChange change_of(const EncodedEntry& entry) {
   using Kind = AtomicEntry::Kind;
   if (entry.kind == Kind::kPut) return PutValue{std::string(entry.payload)};
   if (entry.kind == Kind::kUpdate) return EncodedUpdate{std::string(entry.payload)};
-  if (entry.kind == Kind::kGet) return EncodedUpdate{encode_update({Operation::read()}, false)};
+  if (entry.kind == Kind::kGet) return EncodedUpdate{reads_of_entry(entry)};
   return Delete();
 }
 
@@ -168,11 +172,10 @@ bool AtomicRun::take_read(Reading& state, size_t index, const Record& record) {
   outcomes_[index].revision = revision;
   if (entries_[index].kind == AtomicEntry::Kind::kCheck) return true;
   // The version has been chosen as it is, so this node's clock must not expire it.
-  const Result<std::optional<Value>> value = joined_value(record, kMarkerExpiryMs);
-  if (!value.ok()) return false;
-  state.failure = keep_outcome(index, revision,
-                               encode_outcome({.results = {{.number = 1, .value = *value}},
-                                               .now_ms = milliseconds(arrival_.wall_now)}));
+  Result<UpdateOutcome> read = read_joined(record, reads_of_entry(entries_[index]), kMarkerExpiryMs);
+  if (!read.ok()) return false;
+  read->now_ms = milliseconds(arrival_.wall_now);
+  state.failure = keep_outcome(index, revision, encode_outcome(*read));
   return true;
 }
 

@@ -65,7 +65,7 @@ std::optional<Version> settled_version(const Version& state, const AtomicStep& s
   const auto kind = static_cast<VersionKind>(in.u8());
   if (kind == VersionKind::kHash || kind == VersionKind::kSet) next.kind = kind;
   next.expires_at_ms = in.varint();
-  next.value = in.rest();
+  next.value = std::string(in.rest());
   next.value_revision = state.revision;  // Nothing has written the key since the intent was placed.
   return next;
 }
@@ -78,9 +78,11 @@ std::optional<Version> decided_slot(const Version& slot, const AtomicStep& step,
   if (planted(Plant::kRemoveWithoutAbort) && !is_commit) return std::nullopt;
   Version next{};
   if (planted(Plant::kEraseSlot)) next.expires_at_ms = now_ms + 500;
-  ByteWriter out(next.value);
+  std::string decision;
+  ByteWriter out(decision);
   out.varint(step.attempt.number);
   out.u8(is_commit ? 1 : 0);
+  next.value = std::move(decision);
   return next;
 }
 

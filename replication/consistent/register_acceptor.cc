@@ -54,14 +54,12 @@ std::optional<Record> RegisterAcceptor::copy_at_hand(const Place& place) const {
   const Result<std::optional<RecordHead>> head = parts_.store.newest_head_at_hand(place);
   if (!head.ok() || !*head || (*head)->content_bytes > kCopyBytesMax) return std::nullopt;
   if ((*head)->dots.empty()) return Record();
-  std::string bytes;
-  if (const auto staged = parts_.store.staged_record(place)) {
-    bytes = *staged;
-  } else if (const Result<Lookup> read = parts_.store.read_cached(place, bytes);
-             !read.ok() || *read != Lookup::kFound) {
-    return std::nullopt;
+  std::optional<StoredRecord> stored = parts_.store.staged_record(place);
+  if (!stored) {
+    const Result<Lookup> read = parts_.store.read_cached(place, stored.emplace());
+    if (!read.ok() || *read != Lookup::kFound) return std::nullopt;
   }
-  Result<Record> record = decode_record(bytes);
+  Result<Record> record = stored->decode();
   return record.ok() ? std::optional(*std::move(record)) : std::nullopt;
 }
 

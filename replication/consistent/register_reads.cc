@@ -35,7 +35,7 @@ ClientReply retried_write_reply(const GetRequest::Question& question, const std:
 
 // The state has been chosen as it is, so this node's clock must not expire it.
 ClientReply chosen_state_reply(const GetRequest::Question& question, std::optional<Version> state,
-                               uint64_t epoch, uint64_t now_ms) {
+                               std::string_view excerpt, uint64_t epoch, uint64_t now_ms) {
   if (question.as<ForRetriedPut>() != nullptr) return retried_write_reply(question, state, epoch);
   if (question.as<ForChosenVersion>() != nullptr) {
     ClientReply reply{.outcome = state ? encoded_alone(*state) : ""};
@@ -48,7 +48,7 @@ ClientReply chosen_state_reply(const GetRequest::Question& question, std::option
     if (state->expires_at_ms != 0) now_ms = std::min(now_ms, state->expires_at_ms - 1);
     record.versions.push_back(*std::move(state));
   }
-  ClientReply reply = joined_reply(question, record,
+  ClientReply reply = joined_reply(question, record, excerpt,
                                    {.context = Context(encode_revision_context(revision, question.place.tag)),
                                     .epoch = epoch,
                                     .revision = revision},
@@ -75,7 +75,7 @@ void RegisterReads::prove(const RegisterName& name, Time now, Time deadline, OnP
         now, now, outbox);
 }
 
-// Only the first owner sends the value.
+// Only the first owner sends the value, or an excerpt of it.
 void RegisterReads::begin(Asker asker, GetRequest::Question&& question, Time started, Time now,
                           MessageOutbox& outbox) {
   const RingView& view = environment_.view;
@@ -114,7 +114,9 @@ void RegisterReads::ask(Reads::iterator at, NodeId owner, bool digest, MessageOu
                                 .bucket = question.bucket,
                                 .key = question.key,
                                 .digest = digest,
-                                .deadline = question.deadline});
+                                .deadline = question.deadline,
+                                .reads = digest ? "" : question.reads_for_owner(),
+                                .now_ms = kMarkerExpiryMs});  // This node judges the expiry itself.
 }
 
 void RegisterReads::ask_the_others(Reads::iterator at, MessageOutbox& outbox) {
@@ -178,9 +180,11 @@ void RegisterReads::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& ou
     if (!reply.record.versions.empty()) {
       added.voted = is_vote(reply.record.versions.front());
       added.version = std::move(reply.record.versions.front());
+      added.excerpt = std::move(reply.excerpt);
     }
   }
-  Version* chosen = chosen_in(read);
+  Answer* const of_chosen = chosen_in(read);
+  Version* const chosen = of_chosen == nullptr ? nullptr : &*of_chosen->version;
   // Only a round may declare a value expired, and only the proposer waits for an intent.
   bool is_final =
       chosen != nullptr && (is_marker(*chosen) || is_live(*chosen, milliseconds(moment.wall_now)));
@@ -189,8 +193,8 @@ void RegisterReads::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& ou
   if (planted(Plant::kReadPastIntent) && is_locked) is_final = true;
   if (is_final || proves_absence(read)) {
     if (!is_for_proposer(read)) ++statistics_.quick_gets;
-    answer(at, is_final ? std::optional(std::move(*chosen)) : std::nullopt, moment, outbox);
-    return;
+    if (!is_final) return answer(at, std::nullopt, {}, moment, outbox);
+    return answer(at, std::move(*chosen), of_chosen->excerpt, moment, outbox);
   }
   if (chosen != nullptr) read.stage = Stage::kAllOwners;
   if (chosen != nullptr || read.awaited.empty()) go_on(at, moment.now, outbox);
@@ -209,7 +213,7 @@ bool RegisterReads::proves_absence(const Read& read) {
 }
 
 // Votes that were cast for other owner lists need not have been a quorum of those lists.
-Version* RegisterReads::chosen_in(Read& read) {
+RegisterReads::Answer* RegisterReads::chosen_in(Read& read) {
   for (Answer& one : read.answers) {
     if (!one.version || one.version->kind == VersionKind::kTombstone) continue;
     bool is_of_other_owners = one.version->owner_mark != read.quorum.owner_mark();
@@ -221,7 +225,7 @@ Version* RegisterReads::chosen_in(Read& read) {
       if (planted(Plant::kCountCopies) && other.hash == one.hash && !other.voted)
         voters.push_back(other.owner);
     }
-    if (read.quorum.is_reached_by(voters)) return &*one.version;
+    if (read.quorum.is_reached_by(voters)) return &one;
   }
   return nullptr;
 }
@@ -247,7 +251,7 @@ void RegisterReads::on(const RegisterReadReply& reply, Moment moment, MessageOut
                 moment.now, outbox);
   record->versions.front().intent.clear();  // It was placed after this get, in the same round.
   ++statistics_.gets_by_round;
-  answer(at, std::move(record->versions.front()), moment, outbox);
+  answer(at, std::move(record->versions.front()), {}, moment, outbox);
 }
 
 // ---- Time, rings and links
@@ -311,8 +315,8 @@ void RegisterReads::on_link_restored(NodeId node, Time now, MessageOutbox& outbo
 
 // ---- Answers to the clients
 
-void RegisterReads::answer(Reads::iterator at, std::optional<Version> state, Moment moment,
-                           MessageOutbox& outbox) {
+void RegisterReads::answer(Reads::iterator at, std::optional<Version> state, std::string_view excerpt,
+                           Moment moment, MessageOutbox& outbox) {
   if (is_for_proposer(at->second)) {
     Proof proof{std::move(state), {}};
     for (const Answer& one : at->second.answers) {
@@ -321,7 +325,7 @@ void RegisterReads::answer(Reads::iterator at, std::optional<Version> state, Mom
     return finish_proof(at, std::move(proof), moment.now, outbox);
   }
   finish(at,
-         chosen_state_reply(at->second.question, std::move(state), environment_.view.ring().epoch(),
+         chosen_state_reply(at->second.question, std::move(state), excerpt, environment_.view.ring().epoch(),
                             milliseconds(moment.wall_now)),
          moment.now, outbox);
 }

@@ -55,6 +55,7 @@ class RegisterReads {
     Hash128 hash;  // zero if the owner has no version
     bool voted = false;
     std::optional<Version> version;  // empty if the answer is a digest
+    std::string excerpt = {};        // as in ReplicaGetReply
   };
   using Asker = std::variant<Requester, OnProof>;
   struct Read {
@@ -81,8 +82,9 @@ class RegisterReads {
   void set_alarm(Reads::iterator at, Time now);
 
   static bool proves_absence(const Read& read);
-  static Version* chosen_in(Read& read);
-  void answer(Reads::iterator at, std::optional<Version> state, Moment moment, MessageOutbox& outbox);
+  static Answer* chosen_in(Read& read);
+  void answer(Reads::iterator at, std::optional<Version> state, std::string_view excerpt, Moment moment,
+              MessageOutbox& outbox);
   void fail(Reads::iterator at, Status why, Time now, MessageOutbox& outbox);
   void finish(Reads::iterator at, ClientReply reply, Time now, MessageOutbox& outbox);
   void finish_proof(Reads::iterator at, std::optional<Proof> proof, Time now, MessageOutbox& outbox);

@@ -98,7 +98,7 @@ Version imported(const WholeKey& whole, uint64_t revision) {
                .value = latest.value};
   if (whole.type == ValueType::kString) return next;
   next.kind = typed_kind(whole.type);
-  next.value = fresh_state(whole, next);
+  next.value = fresh_state(whole, next.dot, next.time);
   return next;
 }
 
@@ -188,6 +188,10 @@ Result<RegisterWrite> decode_register_write(ClientPut& put, const BucketDescript
   } else if (const auto* whole_key = std::get_if<EncodedImport>(&put.change)) {
     Result<WholeKey> whole = decode_import(put.key, whole_key->bytes);
     if (!whole.ok()) return whole.status();
+    if (is_part_of_import(whole_key->bytes)) {
+      return about_key(put.key, too_large(cat("a consistent bucket stores a hash or set of at most ",
+                                              human_bytes(kValueBytesMax))));
+    }
     write.decoded = *std::move(whole);
   }
   write.put = std::move(put);

@@ -1,17 +1,20 @@
 #include "replication/coordinator/answers.h"
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "base/bytes.h"
 #include "base/plants.h"
+#include "base/requests/partial_read.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "replication/coordinator/reads/inspection.h"
 #include "replication/coordinator/scoped_operation.h"
 #include "storage/record/record_codec.h"
 #include "storage/scan.h"
+#include "storage/typed/state_reads.h"
 #include "storage/typed/typed_view.h"
 
 namespace ringkv {
@@ -56,34 +59,63 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
 
 ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
   return ringkv::joined_reply(
-      get.question(), get.record(),
+      get.question(), get.record(), get.excerpt(),
       {.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed}, now_ms);
+}
+
+Result<UpdateOutcome> results_of_reads(const GetRequest::Question& question, const Record& record,
+                                       std::string_view excerpt, uint64_t now_ms) {
+  if (!excerpt.empty()) {
+    Result<UpdateOutcome> read = decode_outcome(excerpt);
+    if (read.ok() && read->results.empty()) return corruption("an owner sent no results");
+    return read;
+  }
+  const auto* client = question.as<ForClient>();
+  if (client != nullptr && !client->reads.empty()) return read_joined(record, client->reads, now_ms);
+  const Operation whole = Operation::read();
+  return read_joined(record, {&whole, 1}, now_ms);
 }
 
 }  // namespace
 
-ClientReply joined_reply(const GetRequest::Question& question, const Record& record, GetResult result,
-                         uint64_t now_ms) {
-  ClientReply reply;
-  Result<std::optional<Value>> joined = joined_value(record, now_ms);
-  if (!joined.ok()) {
-    reply.status = corruption(cat("key ", display_key(question.key), ": ", joined.status().message()));
-    return reply;
+std::string reads_of(const ClientGet& get) {
+  if (get.joined) return get.reads;
+  if (!get.values) {
+    static const std::string kExistence = encode_update({size_read()}, false);
+    return kExistence;
   }
-  std::optional<Value>& value = *joined;
+  if (get.entries.empty()) return {};
+  std::vector<ValueEntry> names;
+  for (const std::string& name : get.entries) names.push_back({name});
+  return encode_update(
+      {partial_read({.what = PartialRead::Of::kNamedEntries, .with_values = true}, std::move(names))}, false);
+}
+
+ClientReply joined_reply(const GetRequest::Question& question, const Record& record, std::string_view excerpt,
+                         GetResult result, uint64_t now_ms) {
+  const auto failure = [&question](const Status& why) {
+    return ClientReply{.status =
+                           why.with_message(cat("key ", display_key(question.key), ": ", why.message()))};
+  };
+  Result<UpdateOutcome> read = results_of_reads(question, record, excerpt, now_ms);
+  if (!read.ok()) return failure(read.status());
+  std::optional<Value>& value = read->results.front().value;
   if (!question.shows(ForClient::Shows::kValues)) {
-    reply.body = ExistsAnswer{value.has_value()};
-    UpdateOutcome outcome{.now_ms = now_ms};
-    outcome.results.push_back({.number = value ? 1 : 0, .value = std::move(value)});
-    if (question.shows(ForClient::Shows::kJoinedValue)) reply.outcome = encode_outcome(outcome);
-    return reply;
+    ExistsAnswer answer{value.has_value()};
+    if (!question.shows(ForClient::Shows::kJoinedValue)) return {.body = std::move(answer)};
+    if (question.is_consistent) read->now_ms = now_ms;
+    for (const OperationResult& one : read->results) answer.read_bytes += result_bytes(one);
+    answer.read = std::make_shared<const UpdateOutcome>(*std::move(read));
+    return {.body = std::move(answer)};
   }
-  reply.seen = std::get<ForClient>(question.purpose).seen;
+  const auto& client = std::get<ForClient>(question.purpose);
+  if (value && value->type == ValueType::kString && !client.reads.empty())
+    return failure(
+        invalid_argument("it holds a string, which has no entries").with_reason(StatusReason::kWrongType));
   result.group_token = group_token_of(question);
   if (value) show_in(result, *std::move(value));
   result.last_expires_at_ms = result.expires_at_ms;
-  reply.body = std::move(result);
-  return reply;
+  return {.body = std::move(result), .seen = client.seen};
 }
 
 PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged_by, bool synced,
@@ -158,11 +190,12 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
   if (question.as<ForLocalGet>() != nullptr) return local_get_reply(get.record(), context_of(get), now_ms);
   if (question.as<ForExplain>() != nullptr) return explain_reply(get, view, now_ms);
   const auto* client = question.as<ForClient>();
-  if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue ||
+  if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue || !get.excerpt().empty() ||
       shows_joined_value(get.record(), now_ms))
     return joined_reply(get, view, confirmed, now_ms);
   if (client->shows == ForClient::Shows::kExistence)
     return {.body = ExistsAnswer{get.record().has_live_value(now_ms)}};
+  if (!client->reads.empty()) return joined_reply(get, view, confirmed, now_ms);
   return {.body = GetResult{.values = live_values(get.record(), now_ms),
                             .context = context_of(get),
                             .epoch = view.ring().epoch(),

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/requests/client_message.h"
@@ -24,10 +26,13 @@ uint64_t last_expiry_of(const Record& record, uint64_t now_ms);
 // What the ring says of it (epoch) is filled in.
 ClientReply get_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms);
 
+// Returns ForClient::reads.
+std::string reads_of(const ClientGet& get);
+
 // The answer to a get or an exists that shows the join of the record's siblings. `result` has the fields that
-// don't follow from the value.
-ClientReply joined_reply(const GetRequest::Question& question, const Record& record, GetResult result,
-                         uint64_t now_ms);
+// don't follow from the value. If there is an excerpt, it is used instead of the record.
+ClientReply joined_reply(const GetRequest::Question& question, const Record& record, std::string_view excerpt,
+                         GetResult result, uint64_t now_ms);
 
 std::string watch_cursor(const Place& place, const Record& record, uint64_t now_ms);
 

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/plants.h"
 #include "base/requests/atomic_codec.h"
+#include "base/requests/partial_read.h"
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
@@ -39,8 +40,7 @@ bool only_removes(const ClientPut& put) {
   const Result<Update> update = decode_update(encoded->bytes);
   return update.ok() &&
          std::all_of(update->operations.begin(), update->operations.end(), [](const Operation& operation) {
-           return operation.kind == Operation::Kind::kDelete || operation.kind == Operation::Kind::kRead ||
-                  is_bound(operation);
+           return operation.kind == Operation::Kind::kDelete || is_read(operation) || is_bound(operation);
          });
 }
 
@@ -378,7 +378,8 @@ void Coordinator::on(const Arrival& arrival, const ClientGet& get, MessageOutbox
                                   .seen = std::move(seen),
                                   .wants_confirmation = get.wants_confirmation,
                                   .is_for_watch = get.is_for_watch,
-                                  .reads_own_copy = get.reads_own_copy},
+                                  .reads_own_copy = get.reads_own_copy,
+                                  .reads = reads_of(get)},
              .bucket = (*bucket)->stored_name(),
              .key = get.key,
              .place = std::move(place),

@@ -49,8 +49,13 @@ class PutRequest {
   };
   // An update waits for its read, which Gets makes. Nothing has been stamped.
   struct Updating {
+    // See replication/coordinator/shared_stamps.h. A rider stays in this stage until it is answered.
+    enum class Role : uint8_t { kOnItsOwn, kWaits, kRides, kRidesStamped };
+
     StampPut stamp;
     StampUpdate update;
+    bool is_only_owner = false;  // It needs no read.
+    Role role = Role::kOnItsOwn;
     bool is_announcing = false;  // The read has not begun (replication/coordinator/updated_buckets.h).
   };
   // The own replica has been asked, and may have stamped it.
@@ -68,6 +73,9 @@ class PutRequest {
 
   PutRequest(Requester requester, Asked&& asked, Time started)
       : asked_(std::move(asked)), requesters_{requester}, started_(started) {}
+  // Makes a carrier. It has no requester of its own.
+  PutRequest(std::vector<RequestNumber> riders, Asked&& asked, Time started)
+      : asked_(std::move(asked)), started_(started), riders_(std::move(riders)) {}
 
   // A retry of the same operation waits for the same outcome.
   void add_requester(Requester requester) { requesters_.push_back(requester); }
@@ -75,7 +83,9 @@ class PutRequest {
   Stage& stage() { return stage_; }
   const Stage& stage() const { return stage_; }
   bool may_be_written() const {
-    return !std::holds_alternative<Reading>(stage_) && !std::holds_alternative<Updating>(stage_);
+    if (const auto* updating = std::get_if<Updating>(&stage_))
+      return updating->role == Updating::Role::kRidesStamped;
+    return !std::holds_alternative<Reading>(stage_);
   }
   bool is_answered() const {
     const auto* replicating = std::get_if<Replicating>(&stage_);
@@ -116,6 +126,14 @@ class PutRequest {
   void mark_as_earlier() { is_earlier_ = true; }
   bool take_earlier_mark() { return std::exchange(is_earlier_, false); }
 
+  // Some of them may have ended by their deadlines.
+  const std::vector<RequestNumber>& riders() const { return riders_; }
+  bool is_carrier() const { return !riders_.empty(); }
+  void leave_riders() { riders_.clear(); }
+  // Further updates of its key wait for this one.
+  void mark_as_awaited() { is_awaited_ = true; }
+  bool is_awaited() const { return is_awaited_; }
+
   // See PutReceipt::unconfirmed.
   void mark_as_unconfirmed() { is_unconfirmed_ = true; }
   bool is_unconfirmed() const { return is_unconfirmed_; }
@@ -124,6 +142,7 @@ class PutRequest {
   Asked asked_;
   std::vector<Requester> requesters_;
   Time started_;
+  std::vector<RequestNumber> riders_;
   Stage stage_;
   std::vector<Time> later_alarms_;
   OwnerFailures failures_;
@@ -131,6 +150,7 @@ class PutRequest {
   std::string outcome_;
   bool unchanged_ = false;
   bool is_earlier_ = false;
+  bool is_awaited_ = false;
   bool is_unconfirmed_ = false;
 };
 

@@ -28,6 +28,12 @@ bool is_announcing(const PutRequest& put) {
   return updating != nullptr && updating->is_announcing;
 }
 
+// Such an update either reads later, or is part of its carrier.
+bool waits_or_rides(const PutRequest& put) {
+  const auto* updating = std::get_if<Updating>(&put.stage());
+  return updating != nullptr && updating->role != Updating::Role::kOnItsOwn;
+}
+
 RequestTiming timing_of(const PutRequest& put, NodeId self, Time now) {
   const auto* replicating = std::get_if<Replicating>(&put.stage());
   if (replicating == nullptr) {
@@ -123,7 +129,9 @@ void Puts::on(NodeId from, const UpdatesAnnounced& announced, MessageOutbox& out
     size_t earlier_writes = 0;
     for (const RequestNumber request : puts_.numbers()) {
       PutRequest& put = puts_.at(request);
-      if (put.asked().bucket != announced.bucket || put.is_answered() || is_announcing(put)) continue;
+      if (put.asked().bucket != announced.bucket || put.is_answered() || is_announcing(put) ||
+          waits_or_rides(put))
+        continue;
       put.mark_as_earlier();
       ++earlier_writes;
     }
@@ -139,7 +147,7 @@ void Puts::on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOut
 
 void Puts::resume_updates(Moment moment, MessageOutbox& outbox) {
   for (const RequestNumber request : puts_.numbers()) {
-    if (is_announcing(puts_.at(request))) read_for_update(request, moment, outbox);
+    if (puts_.contains(request) && is_announcing(puts_.at(request))) read_for_update(request, moment, outbox);
   }
 }
 
@@ -150,12 +158,82 @@ void Puts::note_end(PutRequest& put, MessageOutbox& outbox) {
 
 void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                         MessageOutbox& outbox) {
-  if (!alone) {
-    puts_.at(request).stage() = Updating{std::move(draft.stamp), *std::move(draft.update)};
-    return read_for_update(request, moment, outbox);
+  PutRequest& put = puts_.at(request);
+  auto& updating =
+      put.stage().emplace<Updating>(Updating{std::move(draft.stamp), *std::move(draft.update), alone});
+  if (!SharedStamps::may_share(updating.update)) return begin_update(request, moment, outbox);
+  if (shared_stamps_.wait(put.asked().place.identity, request)) {
+    updating.role = Updating::Role::kWaits;
+    puts_.wake_by(request, std::min(moment.now + SharedStamps::kPatience, put.half_time()));
+    return;
   }
-  draft.stamp.update = std::make_shared<const StampUpdate>(*std::move(draft.update));
-  stamp(request, std::move(draft.stamp), moment, outbox);
+  put.mark_as_awaited();
+  shared_stamps_.on_begun(put.asked().place.identity);
+  begin_update(request, moment, outbox);
+}
+
+void Puts::begin_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  auto& updating = std::get<Updating>(puts_.at(request).stage());
+  updating.role = Updating::Role::kOnItsOwn;
+  if (!updating.is_only_owner) return read_for_update(request, moment, outbox);
+  stamp_update(request, moment, outbox);
+}
+
+void Puts::begin_waiting_updates(const std::vector<std::vector<RequestNumber>>& lists, Moment moment,
+                                 MessageOutbox& outbox) {
+  for (const std::vector<RequestNumber>& riders : lists) {
+    RequestNumber request = riders.front();
+    if (riders.size() > 1) {
+      request = puts_.add([this] { return environment_.numbers.next(); },
+                          shared_stamps_.carrier_of(riders, moment.now));
+      wake_at(request, puts_.at(request).asked().deadline);
+      for (const RequestNumber rider : riders)
+        std::get<Updating>(puts_.at(rider).stage()).role = Updating::Role::kRides;
+      environment_.statistics.count_shared_stamps(riders.size() - 1);
+    }
+    puts_.at(request).mark_as_awaited();
+    shared_stamps_.on_begun(puts_.at(request).asked().place.identity);
+    begin_update(request, moment, outbox);
+  }
+}
+
+void Puts::stamp_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  for (const RequestNumber number : put.riders()) {
+    if (PutRequest* rider = puts_.find(number))
+      std::get<Updating>(rider->stage()).role = Updating::Role::kRidesStamped;
+  }
+  auto& updating = std::get<Updating>(put.stage());
+  StampPut stamp = std::move(updating.stamp);
+  stamp.update = std::make_shared<const StampUpdate>(std::move(updating.update));
+  this->stamp(request, std::move(stamp), moment, outbox);
+}
+
+// The carrier was not stamped. One rider may have caused that, and must not fail the others.
+void Puts::begin_riders_alone(RequestNumber carrier, Moment moment, MessageOutbox& outbox) {
+  const std::vector<RequestNumber> riders = puts_.at(carrier).riders();
+  for (const RequestNumber rider : riders) {
+    if (puts_.contains(rider)) begin_update(rider, moment, outbox);
+  }
+  puts_.at(carrier).leave_riders();
+  finish(carrier, refusal(unavailable("its riders go on alone")), moment, outbox);
+}
+
+void Puts::answer_riders(const PutRequest& carrier, const ClientReply& reply, Moment moment,
+                         MessageOutbox& outbox) {
+  for (const RequestNumber number : carrier.riders()) {
+    PutRequest* rider = puts_.find(number);
+    if (rider == nullptr) continue;
+    ClientReply own = reply;
+    if (reply.status.code() == StatusCode::kUnknownOutcome)
+      own = unknown_outcome(*rider, reply.status.message());
+    // The context covers the later riders too, which this one has not seen.
+    if (auto* receipt = std::get_if<PutReceipt>(&own.body);
+        receipt != nullptr && number != carrier.riders().back())
+      receipt->context = {};
+    answer(*rider, carrier, std::move(own), moment.now, outbox);
+    puts_.erase(number);
+  }
 }
 
 void Puts::enter_operation(RequestNumber request) {
@@ -204,13 +282,12 @@ void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Mo
   if (std::find(owners.begin(), owners.end(), environment_.settings.self) == owners.end())
     return finish(update, refusal(unavailable("the ring has changed and nothing was written: try again")),
                   moment, outbox);
-  Updating updating = std::move(std::get<Updating>(at->stage()));
+  auto& updating = std::get<Updating>(at->stage());
   // The replica checks this context as it does that of a put that has read first.
   updating.stamp.context = CausalContext{read->context.vector};
   updating.update.read = *std::move(read);
   updating.update.confirmed = confirmed;
-  updating.stamp.update = std::make_shared<const StampUpdate>(std::move(updating.update));
-  stamp(update, std::move(updating.stamp), moment, outbox);
+  stamp_update(update, moment, outbox);
 }
 
 // Only contexts are wanted, so digests do.
@@ -363,24 +440,42 @@ void Puts::stamp_after_read(RequestNumber request, Moment moment, MessageOutbox&
   this->stamp(request, std::move(stamp), moment, outbox);
 }
 
+// It can end the riders of a carrier, and the updates that have waited for it. A caller that walks over all
+// puts must expect that.
 void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
+  const bool applied = reply.status.ok() && !put.is_unchanged();
+  if (put.requesters().empty()) {
+    note_end(put, outbox);
+    answer_riders(put, reply, moment, outbox);
+  } else {
+    answer(put, put, std::move(reply), moment.now, outbox);
+  }
+  std::vector<std::vector<RequestNumber>> waiting;
+  if (put.is_awaited()) {
+    waiting = shared_stamps_.take_waiting(put.asked().place.identity);
+    shared_stamps_.on_ended(put.asked().place.identity);
+  }
+  if (!applied || !linger(put, moment, outbox)) puts_.erase(request);
+  begin_waiting_updates(waiting, moment, outbox);
+}
+
+void Puts::answer(PutRequest& put, const PutRequest& doer, ClientReply&& reply, Time now,
+                  MessageOutbox& outbox) {
   note_end(put, outbox);
-  environment_.statistics.count(put.asked().counted_as, reply.status, moment.now - put.started());
+  environment_.statistics.count(put.asked().counted_as, reply.status, now - put.started());
   if (put.asked().operation) {
     environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
-                                   acknowledged_bits(put), reply.seen);
+                                   acknowledged_bits(doer), reply.seen);
     // A refused update may be tried again, and must not then be answered with these results.
     if (outcome_of(reply.status) != OperationTable::Outcome::kRefused)
       environment_.operations.keep_outcome({put.asked().operation, put.asked().api_token}, put.outcome());
   }
   if (reply.status.ok()) reply.outcome = put.outcome();
-  reply.timing = timing_of(put, environment_.settings.self, moment.now);
-  const bool applied = reply.status.ok() && !put.is_unchanged();
+  reply.timing = timing_of(doer, environment_.settings.self, now);
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);
-  if (!applied || !linger(put, moment, outbox)) puts_.erase(request);
 }
 
 uint32_t Puts::acknowledged_bits(const PutRequest& put) const {
@@ -408,6 +503,9 @@ ClientReply Puts::unknown_outcome(const PutRequest& put, std::string_view reason
                                    ": nothing was written, and what the update saw is not confirmed: ",
                                    reason, put.failures().text(environment_.view))));
   }
+  // Each rider adds its key and its operation to this.
+  if (put.is_carrier())
+    return refusal(ringkv::unknown_outcome(cat(reason, put.failures().text(environment_.view))));
   return refusal(unknown_outcome_of(put.asked().key, {put.asked().operation, environment_.settings.boot},
                                     cat(reason, put.failures().text(environment_.view))));
 }
@@ -434,11 +532,24 @@ void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   for (const Time time : std::exchange(at->later_alarms(), {})) {
     if (time > moment.now) wake_at(request, time);
   }
-  if (is_announcing(*at)) return read_for_update(request, moment, outbox);
-  if (std::holds_alternative<Updating>(at->stage())) return;  // its read ends by the same deadline
+  if (std::holds_alternative<Updating>(at->stage())) return wake_update(request, moment, outbox);
   if (moment.now < at->asked().deadline) return advance(request, moment, outbox);
   if (at->is_answered()) return end_lingering(request);
   expire(request, moment, outbox);
+}
+
+// An update that reads on its own needs nothing here, because its read ends by the same deadline.
+void Puts::wake_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  const PutRequest& put = puts_.at(request);
+  if (is_announcing(put)) return read_for_update(request, moment, outbox);
+  if (std::get<Updating>(put.stage()).role == Updating::Role::kWaits)
+    return begin_waiting_updates(shared_stamps_.take_waiting(put.asked().place.identity), moment, outbox);
+  if (!waits_or_rides(put) || moment.now < put.asked().deadline) return;
+  if (put.may_be_written()) return expire(request, moment, outbox);
+  finish(request,
+         refusal(unavailable(cat("key ", display_key(put.asked().key),
+                                 ": timed out while it was read; nothing was written"))),
+         moment, outbox);
 }
 
 void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
@@ -459,7 +570,11 @@ void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
 void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   updated_buckets_.on_ring();
+  for (const RequestNumber request : puts_.numbers()) {
+    if (auto* updating = std::get_if<Updating>(&puts_.at(request).stage())) updating->is_only_owner = false;
+  }
   for (const RequestNumber old : puts_.numbers()) {
+    if (!puts_.contains(old)) continue;
     // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
     if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
     if (std::holds_alternative<Updating>(puts_.at(old).stage())) continue;  // its read begins anew by itself
@@ -488,6 +603,7 @@ void Puts::on_view(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   hint_delays_.on_view();
   for (const RequestNumber request : puts_.numbers()) {
+    if (!puts_.contains(request)) continue;
     PutRequest& put = puts_.at(request);
     std::vector<NodeId> given_up;
     if (auto* reading = std::get_if<Reading>(&put.stage())) {
@@ -527,7 +643,10 @@ void Puts::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
 }
 
 void Puts::fail_all(const Status& why, Moment moment, MessageOutbox& outbox) {
-  for (const RequestNumber request : puts_.numbers()) fail(request, why.message(), moment, outbox);
+  shared_stamps_.forget_waiting();
+  for (const RequestNumber request : puts_.numbers()) {
+    if (puts_.contains(request)) fail(request, why.message(), moment, outbox);
+  }
 }
 
 void Puts::fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox) {

@@ -8,7 +8,7 @@
 // more has its hints kept at once, and is forgotten.
 //
 // An update first announces its bucket, and waits for a read of its key. From its stamp on it is a put like
-// any other.
+// any other. The updates of a busy key share those steps (replication/coordinator/shared_stamps.h).
 //
 // A run of imports is one put too (docs/internals/runs.md). It leaves no hints and never lingers. Its answer
 // waits a while for all owners that can be reached. So does the read before a restore's single write.
@@ -26,6 +26,7 @@
 #include "replication/coordinator/reads/gets.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
+#include "replication/coordinator/shared_stamps.h"
 #include "replication/coordinator/stamp_draft.h"
 #include "replication/coordinator/updated_buckets.h"
 
@@ -83,6 +84,14 @@ class Puts {
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
                     MessageOutbox& outbox);
+  void begin_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void begin_waiting_updates(const std::vector<std::vector<RequestNumber>>& lists, Moment moment,
+                             MessageOutbox& outbox);
+  void stamp_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void wake_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void begin_riders_alone(RequestNumber carrier, Moment moment, MessageOutbox& outbox);
+  void answer_riders(const PutRequest& carrier, const ClientReply& reply, Moment moment,
+                     MessageOutbox& outbox);
   void read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void resume_updates(Moment moment, MessageOutbox& outbox);
   bool may_lack_writes(const WriteTargets& targets, uint32_t w, Time now) const;
@@ -120,6 +129,8 @@ class Puts {
   bool fails_for_its_bucket(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void expire(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox);
+  // `doer` is the put itself, or its carrier.
+  void answer(PutRequest& put, const PutRequest& doer, ClientReply&& reply, Time now, MessageOutbox& outbox);
   ClientReply receipt_of(const PutRequest& put) const;
   ClientReply unknown_outcome(const PutRequest& put, std::string_view reason) const;
   uint32_t acknowledged_bits(const PutRequest& put) const;
@@ -130,6 +141,7 @@ class Puts {
   HintDelays hint_delays_{environment_.view, environment_.settings.hint_delay};
   UpdatedBuckets updated_buckets_{environment_.view, environment_.numbers};
   SlotTable<PutRequest> puts_;
+  SharedStamps shared_stamps_{puts_};
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;
 };

@@ -25,6 +25,11 @@ void Puts::on(PutStamped stamped, Moment moment, MessageOutbox& outbox) {
   if (fails_for_its_bucket(stamped.request, moment, outbox)) return;
   PutRequest& put = *at;
   put.set_outcome(std::move(stamped.outcome), stamped.unchanged);
+  CHECK(stamped.outcomes.size() == put.riders().size());
+  for (size_t i = 0; i < put.riders().size(); ++i) {
+    if (PutRequest* rider = puts_.find(put.riders()[i]))
+      rider->set_outcome(std::move(stamped.outcomes[i]), stamped.unchanged);
+  }
   put.original().reset();
   if (stamped.record == nullptr) {
     ClientReply reply;
@@ -163,6 +168,8 @@ void Puts::on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox) {
   auto* const at = puts_.find(ack.request);
   if (at == nullptr) return;
   if (ack.declined) return return_for_typed_value(ack.request, moment, outbox);
+  if (!ack.status.ok() && ack.status.code() != StatusCode::kUnknownOutcome && at->is_carrier())
+    return begin_riders_alone(ack.request, moment, outbox);
   if (!ack.status.ok()) return finish(ack.request, refusal(ack.status), moment, outbox);
   at->on_ack({.request = ack.request, .replica = ack.replica, .status = {}, .hint_for = {}});
   advance(ack.request, moment, outbox);

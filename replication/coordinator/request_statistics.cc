@@ -68,6 +68,7 @@ void RequestStatistics::add_to(Metrics& metrics) const {
                   "Answered puts whose slow owners were given up to save memory.");
   metrics.counter("get.hedged", hedged_, "Gets that asked another owner because one was slow.");
   metrics.counter("get.coalesced", coalesced_, "Gets that shared the quorum read of another.");
+  metrics.counter("update.coalesced", shared_stamps_, "Updates that shared the stamp of another.");
   metrics.counter("get.unconfirmed", unconfirmed_,
                   "Quorum reads answered although too few owners hold the value.");
   metrics.counter("get.read_repairs", read_repairs_, "Copies sent to owners that differed.");

@@ -31,6 +31,7 @@ class RequestStatistics {
   void count_forwarded() { ++forwarded_; }
   void count_hedged() { ++hedged_; }
   void count_coalesced() { ++coalesced_; }
+  void count_shared_stamps(uint64_t updates) { shared_stamps_ += updates; }
   void count_unconfirmed() { ++unconfirmed_; }
   void count_read_repairs(size_t copies) { read_repairs_ += copies; }
   void count_awaited_repair() { ++awaited_repairs_; }
@@ -60,6 +61,7 @@ class RequestStatistics {
   uint64_t forwarded_ = 0;          // to an owner, because this node is none
   uint64_t hedged_ = 0;             // another owner was asked beside one that was slow
   uint64_t coalesced_ = 0;          // gets that shared the read of another
+  uint64_t shared_stamps_ = 0;      // updates that shared the stamp of another
   uint64_t unconfirmed_ = 0;        // gets
   uint64_t read_repairs_ = 0;       // copies sent to owners that differed
   uint64_t awaited_repairs_ = 0;    // those of them that were acknowledged before their get was answered

@@ -81,6 +81,7 @@ struct Drafter {
   }
 
   Status operator()(EncodedImport& encoded) const {
+    draft.stamp.imports_part = is_part_of_import(encoded.bytes);
     Result<WholeKey> whole = decode_import(put.key, std::exchange(encoded.bytes, {}));
     if (!whole.ok()) return whole.status();
     return take_import(*std::move(whole), draft.stamp);

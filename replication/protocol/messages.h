@@ -67,6 +67,8 @@ struct StampUpdate {
   Record read = {};        // the merge of what r owners hold
   bool confirmed = false;  // So many owners hold that record that no later read goes back in time.
   ProgramRunner* programs = nullptr;
+  // If several updates share this stamp, these are the numbers of their operations.
+  std::vector<size_t> parts = {};
 };
 
 // To the OwnReplica, which owns the key: make a new version of it.
@@ -76,7 +78,7 @@ struct StampPut {
   std::string bucket;
   std::string key;
   VersionKind kind = VersionKind::kValue;
-  std::string value;
+  ValueBytes value;
   std::optional<CausalContext> context;  // nothing: blind
   CausalContext seen;                    // of a blind put: joined with what the record holds
   uint64_t expires_at_ms = 0;
@@ -91,7 +93,8 @@ struct StampPut {
   bool declines_typed = false;
   bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
   bool ignore_size_limit = false;
-  uint64_t run = 0;  // If it is part of a StampRun, the replica sets this to its ticket for the run.
+  uint64_t run = 0;           // If it is part of a StampRun, the replica sets this to its ticket for the run.
+  bool imports_part = false;  // See is_part_of_import().
 };
 
 // To the OwnReplica: make these blind imports, which lie in one partition (docs/internals/runs.md). They are
@@ -111,6 +114,7 @@ struct PutStamped {
   // The update wrote nothing, and no StampPutAck follows. `record` is what it saw, which all owners are to be
   // sent, this one too. It is nullptr if that is confirmed already.
   bool unchanged = false;
+  std::vector<std::string> outcomes = {};  // instead of `outcome`, one for each of StampUpdate::parts
 };
 
 struct StampPutAck {
@@ -211,7 +215,14 @@ struct ReplicaGet {
   Time deadline;
   // The coordinator asks again without this flag before it lets an unaudited floor overrule a version.
   bool may_skip_audit = false;
+  // If these are set, the asker needs only their results, as of that time. The owner may answer with an
+  // excerpt. A member of release 0.7.0 skips them, and sends the record.
+  std::string reads = {};  // encoded like an update
+  uint64_t now_ms = 0;
 };
+
+// Larger reads or results don't travel with a ReplicaGet or its reply. The record does instead.
+inline constexpr size_t kExcerptBytesMax = size_t{256} << 10;
 
 struct ReplicaGetReply {
   RequestNumber request = 0;
@@ -236,6 +247,9 @@ struct ReplicaGetReply {
   Mark mark = {};          // of the partition's floor, from before the record was read
   bool unaudited = false;  // The replica has not checked the key's leaf, so an absence may be a loss.
   bool voted = false;      // Only in a digest: this is RecordHead::voted.
+  // If this is set, it is the encoded outcome of the get's reads, and the versions lack their values. Such a
+  // record must never be merged or stored.
+  std::string excerpt = {};
 };
 
 // Of so many partitions an answer carries floors: each names all lives that were ever met.

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "base/text.h"
-#include "storage/typed/typed_view.h"
+#include "storage/typed/typed_state.h"
 
 namespace ringkv {
 
@@ -21,11 +21,9 @@ Status check_bucket_room(const BucketSizes& sizes, const RingDescription& ring, 
 }
 
 uint64_t visible_bytes(std::string_view key, const Record& record, uint64_t now_ms) {
-  const Result<std::optional<Value>> value = joined_value(record, now_ms);
-  if (!value.ok() || !*value) return 0;
-  uint64_t bytes = key.size() + (*value)->bytes.size();
-  for (const ValueEntry& entry : (*value)->entries) bytes += entry.name.size() + entry.value.size();
-  return bytes;
+  const Result<std::optional<TypedState>> state = joined_state(record, now_ms);
+  if (!state.ok() || !*state || !(*state)->exists()) return 0;
+  return key.size() + text_of((*state)->cell).size() + (*state)->entries.content_bytes();
 }
 
 }  // namespace ringkv

@@ -11,7 +11,7 @@ namespace ringkv {
 // one is later than the one before. This function takes one dot from the store for each sibling.
 Record imported_record(const StampPut& put, Record current, RecordStore& store, WallMicros wall_now);
 
-// Returns the encoded state of an imported hash or set, whose entries all get the version's dot and time.
-std::string fresh_state(const WholeKey& whole, const Version& version);
+// Returns the encoded state of an imported hash or set, whose entries all get this dot and time.
+ValueBytes fresh_state(const WholeKey& whole, const Dot& dot, HybridTime time);
 
 }  // namespace ringkv

@@ -182,7 +182,7 @@ void Replica::take(Change&& change, Time now, WallMicros wall_now, MessageOutbox
 }
 
 void Replica::take_first(Change&& change, Moment moment, MessageOutbox& outbox) {
-  static const std::string kAbsent;
+  static const StoredRecord kAbsent;
   if (try_change(change, &kAbsent, moment.now, moment.wall_now, outbox) == Step::kWaits)
     latch(std::move(change));
 }
@@ -193,9 +193,9 @@ void Replica::latch(Change&& change) {
   latches_[key].changes.push_back(std::move(change));
 }
 
-Replica::Step Replica::try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
+Replica::Step Replica::try_change(Change& change, const StoredRecord* stored, Time now, WallMicros wall_now,
                                   MessageOutbox& outbox) {
-  const Attempt attempt{place_of_change(change), deadline_of(change), bytes, {now, wall_now}, outbox};
+  const Attempt attempt{place_of_change(change), deadline_of(change), stored, {now, wall_now}, outbox};
   const Result<Step> step = std::visit([&](auto& body) { return try_to_apply(body, attempt); }, change);
   if (step.ok()) return *step;
   refuse_change(change, step.status(), outbox);
@@ -299,13 +299,13 @@ Result<Replica::Step> Replica::try_to_apply(const KeyStep& step, const Attempt& 
 }
 
 Result<std::optional<RecordHead>> Replica::find_head(const Attempt& attempt) {
-  if (attempt.bytes == nullptr || store_.pending(attempt.place) != 0) {
+  if (attempt.stored == nullptr || store_.pending(attempt.place) != 0) {
     Result<std::optional<RecordHead>> found = store_.newest_head_at_hand(attempt.place);
     if (found.ok() && !found->has_value()) wait_for_read(attempt);
     return found;
   }
-  if (attempt.bytes->empty()) return std::optional(RecordHead());
-  Result<RecordHead> decoded = decode_record_head(*attempt.bytes);
+  if (attempt.stored->bytes().empty()) return std::optional(RecordHead());
+  Result<RecordHead> decoded = decode_record_head(attempt.stored->bytes());
   if (!decoded.ok()) return decoded.status();
   return std::optional(*std::move(decoded));
 }
@@ -313,27 +313,27 @@ Result<std::optional<RecordHead>> Replica::find_head(const Attempt& attempt) {
 // They come from the disk, once all that is under way on the key is there.
 Result<std::optional<Record>> Replica::find_values(const Attempt& attempt, const RecordHead& newest,
                                                    bool takes_staged) {
-  const std::string* bytes = attempt.bytes;
-  SharedBytes staged;
+  const StoredRecord* stored = attempt.stored;
+  std::optional<StoredRecord> staged;
   if (const BatchNumber batch = store_.pending(attempt.place); batch != 0) {
     if (takes_staged) staged = store_.staged_record(attempt.place);
-    if (staged == nullptr) {
+    if (!staged) {
       latches_waiting_.emplace(batch, attempt.place.identity);
       return std::optional<Record>();
     }
-    bytes = staged.get();
+    stored = &*staged;
   }
-  std::string cached;
-  if (bytes == nullptr) {
+  StoredRecord cached;
+  if (stored == nullptr) {
     const Result<Lookup> found = store_.read_cached(attempt.place, cached);
     if (!found.ok()) return found.status();
     if (*found == Lookup::kWouldBlock) {
       wait_for_read(attempt);
       return std::optional<Record>();
     }
-    bytes = &cached;
+    stored = &cached;
   }
-  Result<Record> held = decode_record(*bytes);
+  Result<Record> held = stored->decode();
   if (!held.ok()) return held.status();
   held->context = newest.context;
   return std::optional(*std::move(held));
@@ -354,8 +354,8 @@ bool Replica::is_absence_unchecked(const Place& place, const RecordHead& newest)
 }
 
 void Replica::wait_for_read(const Attempt& attempt) {
-  read({.place = attempt.place, .deadline = attempt.deadline}, LatchRead{attempt.place.identity},
-       attempt.outbox);
+  read({.place = attempt.place, .deadline = attempt.deadline},
+       LatchRead{.key = attempt.place.identity, .last_committed = store_.last_committed()}, attempt.outbox);
 }
 
 // The changes of one leaf share its check. Otherwise each insert into a large group would read all of it.
@@ -364,7 +364,7 @@ Replica::Step Replica::wait_for_leaf_check(const Attempt& attempt) {
   const auto [waiters, is_first] = leaf_waiters_.try_emplace(place.leaf);
   if (is_first) {
     read({.place = place, .deadline = attempt.deadline, .sum_leaf = SumLeaf::kAlways},
-         LatchRead{place.identity, place.leaf}, attempt.outbox);
+         LatchRead{place.identity, place.leaf, store_.last_committed()}, attempt.outbox);
   } else {
     waiters->second.push_back(place.identity);
   }
@@ -380,14 +380,14 @@ void Replica::read(ReadRecord what, std::variant<LatchRead, Get> purpose, Messag
   outbox.send(settings_.self, std::move(what));
 }
 
-void Replica::run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
+void Replica::run_latch(const KeyIdentity& key, const StoredRecord* stored, Time now, WallMicros wall_now,
                         MessageOutbox& outbox) {
   const auto latch = latches_.find(key);
   CHECK(latch != latches_.end());
   std::deque<Change>& changes = latch->second.changes;
   while (!changes.empty()) {
     const size_t latched = bytes_of(changes.front());
-    if (try_change(changes.front(), bytes, now, wall_now, outbox) == Step::kWaits) return;
+    if (try_change(changes.front(), stored, now, wall_now, outbox) == Step::kWaits) return;
     latched_bytes_ -= latched;
     changes.pop_front();
   }
@@ -408,14 +408,18 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
     return refuse(put, corruption("its record claims writes that this node has yet to make"), outbox);
   }
   Record current = held != nullptr ? *held : Record{newest.context, {}};
-  std::string outcome;
+  PutStamped stamped{.request = put.request};
   std::vector<Version> siblings;
   if (put.update != nullptr) {
     Result<AppliedUpdate> prepared = prepare_update(put, current, store_, wall_now);
     if (!prepared.ok()) return refuse(put, prepared.status(), outbox);
-    outcome = encode_outcome(prepared->outcome);
+    if (put.update->parts.empty()) {
+      stamped.outcome = encode_outcome(prepared->outcome);
+    } else {
+      stamped.outcomes = encode_outcomes_of_parts(*prepared, put.update->parts);
+    }
     if (!prepared->outcome.written)
-      return report_unchanged(put, std::move(current), std::move(outcome), outbox);
+      return report_unchanged(put, std::move(current), std::move(stamped), outbox);
     siblings = std::move(prepared->siblings);
   }
   const Status room = put.ignore_size_limit
@@ -448,21 +452,21 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
   }
   // Before the own record: the others write while this disk does. A counter that the disk then loses dies
   // with its boot.
-  outbox.send(settings_.self, PutStamped{put.request, encoded.bytes, std::move(after.context),
-                                         after.versions.size() > 1, std::move(outcome)});
+  stamped.record = encoded.bytes;
+  stamped.context = std::move(after.context);
+  stamped.siblings_stay = after.versions.size() > 1;
+  outbox.send(settings_.self, std::move(stamped));
   store_.stage(put.place, std::move(encoded), newest);
   if (put.sync) store_.require_sync();
   outbox.staged();
   outbox.send(settings_.self, StampPutAck{put.request, settings_.self, {}});
 }
 
-void Replica::report_unchanged(const StampPut& put, Record current, std::string outcome,
+void Replica::report_unchanged(const StampPut& put, Record current, PutStamped stamped,
                                MessageOutbox& outbox) {
-  PutStamped stamped{.request = put.request,
-                     .context = current.context,
-                     .siblings_stay = true,
-                     .outcome = std::move(outcome),
-                     .unchanged = true};
+  stamped.context = current.context;
+  stamped.siblings_stay = true;
+  stamped.unchanged = true;
   if (const std::optional<Record> seen = record_to_confirm(*put.update, std::move(current))) {
     if (!within_limits(*seen))
       return refuse(put, too_many_siblings(cat("key ", display_key(put.key), " has too many versions")),
@@ -689,21 +693,24 @@ void Replica::on(RecordRead read, Moment moment, MessageOutbox& outbox) {
   const LatchRead& latch = std::get<LatchRead>(purpose);
   std::vector<KeyIdentity> waiters;
   if (latch.checked_leaf) waiters = std::move(leaf_waiters_.extract(*latch.checked_leaf).mapped());
-  on_latch_read(latch.key, read, moment, outbox);
+  on_latch_read(latch, std::move(read), moment, outbox);
   for (const KeyIdentity& key : waiters) run_latch(key, nullptr, moment.now, moment.wall_now, outbox);
 }
 
-void Replica::on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment,
-                            MessageOutbox& outbox) {
-  if (!read.status.ok()) {
-    std::deque<Change>& changes = latches_.at(key).changes;
-    if (!changes.empty()) {
-      refuse_change(changes.front(), read.status, outbox);
-      latched_bytes_ -= bytes_of(changes.front());
-      changes.pop_front();
-    }
+// An update may write nothing, and the next one must not read a large record from the disk again.
+void Replica::on_latch_read(const LatchRead& latch, RecordRead&& read, Moment moment, MessageOutbox& outbox) {
+  std::deque<Change>& changes = latches_.at(latch.key).changes;
+  if (!read.status.ok() && !changes.empty()) {
+    refuse_change(changes.front(), read.status, outbox);
+    latched_bytes_ -= bytes_of(changes.front());
+    changes.pop_front();
   }
-  run_latch(key, read.status.ok() ? &read.bytes : nullptr, moment.now, moment.wall_now, outbox);
+  if (!read.status.ok()) return run_latch(latch.key, nullptr, moment.now, moment.wall_now, outbox);
+  StoredRecord stored(std::move(read.bytes));
+  const auto* put = changes.empty() ? nullptr : std::get_if<StampPut>(&changes.front());
+  if (put != nullptr && put->update != nullptr && is_large_record(stored.bytes()))
+    store_.remember(put->place, stored, RecordStore::Wanted::kRecord, latch.last_committed);
+  run_latch(latch.key, &stored, moment.now, moment.wall_now, outbox);
 }
 
 // Readers first: what a latch stages would hold back their answers.

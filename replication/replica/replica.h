@@ -127,6 +127,7 @@ class Replica final : public OwnReplica, private KeyChanges {
   struct LatchRead {
     KeyIdentity key;
     std::optional<LeafId> checked_leaf = {};
+    BatchNumber last_committed = 0;  // when a worker was asked for its record
   };
   struct Get {
     NodeId from;
@@ -168,10 +169,10 @@ class Replica final : public OwnReplica, private KeyChanges {
     size_t count = 0;
     CausalContext erased_meanwhile;
   };
-  // A get that waits for a commit; with the bytes that it will answer where they were read already.
+  // A get that waits for a commit; with the record that it will answer where that was read already.
   struct WaitingGet {
     Get get;
-    std::optional<std::string> bytes;
+    std::optional<StoredRecord> record;
   };
   struct WaitingAnswer {
     NodeId to;
@@ -194,7 +195,7 @@ class Replica final : public OwnReplica, private KeyChanges {
   void take(Change&& change, Time now, WallMicros wall_now, MessageOutbox& outbox) override;
   void take_first(Change&& change, Moment moment, MessageOutbox& outbox) override;
   void latch(Change&& change) override;
-  void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
+  void run_latch(const KeyIdentity& key, const StoredRecord* stored, Time now, WallMicros wall_now,
                  MessageOutbox& outbox) override;
   void refuse_change(const Change& change, const Status& status, MessageOutbox& outbox) override;
   void answer_after_staged(NodeId to, Message message, MessageOutbox& outbox) override {
@@ -202,14 +203,14 @@ class Replica final : public OwnReplica, private KeyChanges {
   }
 
   enum class Step : uint8_t { kDone, kWaits };
-  // What is known of the key beyond the store's memory: bytes just read from disk ("" absent), or nothing.
-  Step try_change(Change& change, const std::string* bytes, Time now, WallMicros wall_now,
+  // What is known of the key beyond the store's memory: a record just read from disk, or nothing.
+  Step try_change(Change& change, const StoredRecord* stored, Time now, WallMicros wall_now,
                   MessageOutbox& outbox);
   // The arguments of one call of try_change().
   struct Attempt {
     const Place& place;
     Time deadline;
-    const std::string* bytes;
+    const StoredRecord* stored;
     Moment moment;
     MessageOutbox& outbox;
   };
@@ -231,13 +232,13 @@ class Replica final : public OwnReplica, private KeyChanges {
   bool is_absence_unchecked(const Place& place, const RecordHead& newest) const;
   void wait_for_read(const Attempt& attempt);
   Step wait_for_leaf_check(const Attempt& attempt);
-  void on_latch_read(const KeyIdentity& key, const RecordRead& read, Moment moment, MessageOutbox& outbox);
+  void on_latch_read(const LatchRead& latch, RecordRead&& read, Moment moment, MessageOutbox& outbox);
   void read(ReadRecord what, std::variant<LatchRead, Get> purpose, MessageOutbox& outbox);
 
   // `held` is given where needs_values() said so.
   void apply(StampPut& put, const RecordHead& newest, const Record* held, WallMicros wall_now,
              MessageOutbox& outbox);
-  void report_unchanged(const StampPut& put, Record current, std::string outcome, MessageOutbox& outbox);
+  void report_unchanged(const StampPut& put, Record current, PutStamped stamped, MessageOutbox& outbox);
   void apply(Merge& merge, const RecordHead& newest, const Record* held, MessageOutbox& outbox);
   void apply(const EraseRecord& erase, const RecordHead& newest, const Record* held, WallMicros wall_now,
              MessageOutbox& outbox);
@@ -268,7 +269,7 @@ class Replica final : public OwnReplica, private KeyChanges {
   void answer_or_read(Get&& waiting, MessageOutbox& outbox);
   void on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox);
   bool answered_from_memory(const Get& get, MessageOutbox& outbox);
-  void answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox);
+  void answer(const Get& get, const Status& status, const StoredRecord& stored, MessageOutbox& outbox);
   void answer(NodeId to, BatchNumber after, Message message, MessageOutbox& outbox, size_t bytes = 0);
   bool may_wait(size_t bytes) const;
   static Status too_much_waits();

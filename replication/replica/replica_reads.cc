@@ -10,6 +10,7 @@
 #include "base/ring/stored_bucket.h"
 #include "base/text.h"
 #include "replication/protocol/large_records.h"
+#include "replication/replica/excerpt.h"
 #include "replication/replica/replica.h"
 #include "storage/fingerprints.h"
 #include "storage/record/storage_key.h"
@@ -59,7 +60,8 @@ void add_erased(std::map<std::string, CausalContext> erased, const ScanBounds& b
   });
 }
 
-Result<ReplicaGetReply> reply_from(std::string_view bytes, bool digest) {
+Result<ReplicaGetReply> reply_from(const StoredRecord& stored, bool digest) {
+  const std::string_view bytes = stored.bytes();
   if (bytes.empty()) return digest ? digest_reply({}) : ReplicaGetReply();
   if (digest) {
     Result<RecordHead> head = decode_record_head(bytes);
@@ -67,7 +69,7 @@ Result<ReplicaGetReply> reply_from(std::string_view bytes, bool digest) {
     return digest_reply(std::move(*head));
   }
   ReplicaGetReply reply;
-  Result<Record> record = decode_record(bytes, reply.hash);
+  Result<Record> record = stored.decode(reply.hash);
   if (!record.ok()) return record.status();
   reply.record = std::move(*record);
   if (reply.record.versions.empty()) reply.hash = {};
@@ -178,13 +180,13 @@ void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
     return;
   }
   if (wanted_by(asked) == RecordStore::Wanted::kHead && answered_from_memory(waiting, outbox)) return;
-  std::string bytes;
-  const Result<Lookup> found = store_.read_cached(asked.place, bytes, wanted_by(asked));
+  StoredRecord stored;
+  const Result<Lookup> found = store_.read_cached(asked.place, stored, wanted_by(asked));
   if (!found.ok()) return answer(waiting, found.status(), {}, outbox);
   SumLeaf sum_leaf = leaf_check_for(waiting);
   if (sum_leaf == SumLeaf::kIfAbsent && *found == Lookup::kAbsent) sum_leaf = SumLeaf::kAlways;
   if (*found != Lookup::kWouldBlock && sum_leaf != SumLeaf::kAlways)
-    return answer(waiting, {}, bytes, outbox);
+    return answer(waiting, {}, stored, outbox);
   waiting.last_committed = store_.last_committed();
   ReadRecord what{.place = asked.place, .deadline = asked.deadline, .sum_leaf = sum_leaf};
   read(std::move(what), std::move(waiting), outbox);
@@ -194,12 +196,13 @@ void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
 void Replica::on_record_read(Get&& waiting, RecordRead&& read, MessageOutbox& outbox) {
   if (!read.status.ok()) return answer(waiting, read.status, {}, outbox);
   const ReplicaGet& asked = waiting.get;
-  store_.remember(asked.place, read.bytes, wanted_by(asked), waiting.last_committed);
+  StoredRecord stored(std::move(read.bytes));
+  store_.remember(asked.place, stored, wanted_by(asked), waiting.last_committed);
   const BatchNumber batch = store_.being_written(asked.place);
-  if (batch == 0) return answer(waiting, {}, read.bytes, outbox);
-  if (!may_wait(read.bytes.size())) return answer(waiting, too_much_waits(), {}, outbox);
-  waiting_bytes_ += read.bytes.size();
-  gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::move(read.bytes)});
+  if (batch == 0) return answer(waiting, {}, stored, outbox);
+  if (!may_wait(stored.bytes().size())) return answer(waiting, too_much_waits(), {}, outbox);
+  waiting_bytes_ += stored.bytes().size();
+  gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::move(stored)});
 }
 
 bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
@@ -214,13 +217,13 @@ bool Replica::answered_from_memory(const Get& get, MessageOutbox& outbox) {
   return true;
 }
 
-void Replica::answer(const Get& get, const Status& status, std::string_view bytes, MessageOutbox& outbox) {
-  if (!get.get.digest) answered_bytes_ += bytes.size();
+void Replica::answer(const Get& get, const Status& status, const StoredRecord& stored,
+                     MessageOutbox& outbox) {
+  const size_t bytes = stored.bytes().size();
   const bool travels = !get.get.digest && get.from != settings_.self;
-  const Status readable =
-      status.ok() && travels ? check_sendable(get.get.place.storage_key, bytes.size()) : status;
+  const Status readable = status.ok() && travels ? check_sendable(get.get.place.storage_key, bytes) : status;
   Result<ReplicaGetReply> read =
-      readable.ok() ? reply_from(bytes, get.get.digest) : Result<ReplicaGetReply>(readable);
+      readable.ok() ? reply_from(stored, get.get.digest) : Result<ReplicaGetReply>(readable);
   ReplicaGetReply reply;
   if (read.ok()) {
     reply = std::move(*read);
@@ -228,6 +231,8 @@ void Replica::answer(const Get& get, const Status& status, std::string_view byte
     if (planted(Plant::kMarkAfterRead))
       reply.mark = store_.floors().floor(get.get.place.partition).highest_mark();
     store_.restore(reply.record.context, reply.mark);
+    if (travels || is_large_record(stored.bytes())) make_excerpt(get.get, reply);
+    if (!get.get.digest) answered_bytes_ += reply.excerpt.empty() ? bytes : reply.excerpt.size();
   } else if (read.status().code() == StatusCode::kCorruption) {
     reply.status = corruption(cat("key ", display_key(get.get.key), ": ", read.status().message()));
   } else {
@@ -311,9 +316,9 @@ void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
   while (!gets_waiting_.empty() && gets_waiting_.begin()->first <= batch) {
     WaitingGet waiting = std::move(gets_waiting_.begin()->second);
     gets_waiting_.erase(gets_waiting_.begin());
-    if (waiting.bytes) {
-      waiting_bytes_ -= waiting.bytes->size();
-      answer(waiting.get, {}, *waiting.bytes, outbox);
+    if (waiting.record) {
+      waiting_bytes_ -= waiting.record->bytes().size();
+      answer(waiting.get, {}, *waiting.record, outbox);
     } else if (answered_bytes_ >= answered_bytes_max && !waiting.get.get.digest) {
       answer(waiting.get, too_much_waits(), {}, outbox);
     } else {

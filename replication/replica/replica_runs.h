@@ -37,7 +37,7 @@ class KeyChanges {
   // The change waits until run_latch() is called for its key.
   virtual void latch(ReplicaChange&& change) = 0;
   // `bytes` is the key's record, which is empty if the key is absent. It is nullptr if it was not read.
-  virtual void run_latch(const KeyIdentity& key, const std::string* bytes, Time now, WallMicros wall_now,
+  virtual void run_latch(const KeyIdentity& key, const StoredRecord* stored, Time now, WallMicros wall_now,
                          MessageOutbox& outbox) = 0;
   virtual void refuse_change(const ReplicaChange& change, const Status& status, MessageOutbox& outbox) = 0;
   // Sends the message once all that is staged now has been written.

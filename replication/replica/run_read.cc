@@ -73,12 +73,12 @@ Status RunRead::look_up_next(Engine& engine) {
 Status RunRead::take_found(std::string record) {
   if (record.empty()) return empty_record();
   bytes_ += record.size();
-  records_.push_back(std::move(record));
+  records_.emplace_back(std::move(record));
   return {};
 }
 
-const std::string* RunRead::record_at(size_t index) const {
-  static const std::string kAbsent;
+const StoredRecord* RunRead::record_at(size_t index) const {
+  static const StoredRecord kAbsent;
   if (planted(Plant::kRunUnreadIsAbsent) && index >= records_.size()) return &kAbsent;
   return index < records_.size() ? &records_[index] : nullptr;
 }

@@ -34,7 +34,7 @@ class RunRead {
 
   // Returns the record of keys()[index], which is empty if the key is absent. Returns nullptr if the job has
   // not read the key.
-  const std::string* record_at(size_t index) const;
+  const StoredRecord* record_at(size_t index) const;
 
  private:
   bool wants_more() const { return records_.size() < keys_.size() && bytes_ < kBytesMax; }
@@ -47,7 +47,7 @@ class RunRead {
 
   std::vector<KeyIdentity> keys_;
   std::vector<std::string> storage_keys_;
-  std::vector<std::string> records_;  // of the first keys
+  std::vector<StoredRecord> records_;  // of the first keys
   size_t bytes_ = 0;
 };
 

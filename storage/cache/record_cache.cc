@@ -20,9 +20,7 @@ std::optional<std::string_view> RecordCache::find(const KeyIdentity& key) {
 void RecordCache::insert(const KeyIdentity& key, std::string_view record) {
   erase(key);
   const size_t bytes = sizeof(Header) + record.size();
-  // The larger the log, the larger a record that doesn't push too many others out.
-  const size_t bytes_max = std::clamp<size_t>(log_.size() / 128, size_t{8} << 10, size_t{1} << 20);
-  if (bytes > std::min(bytes_max, log_.size())) return;
+  if (bytes > log_.size()) return;
   const Position position = take_room(bytes);
   const Header header{key, static_cast<uint32_t>(record.size())};
   std::memcpy(at(position), &header, sizeof header);

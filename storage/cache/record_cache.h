@@ -1,5 +1,5 @@
-// The bytes of records that were read or stamped lately, so that a get needn't search the engine's memtables
-// and blocks.
+// The bytes of small records that were read or stamped lately, so that a get needn't search the engine's
+// memtables and blocks.
 //
 // A circular log and an index that may lose entries (Lim et al., "MICA", NSDI 2014, section 4.3): the oldest
 // record is overwritten first, nothing is allocated after the start, and memory is touched as the log fills.
@@ -22,7 +22,6 @@ class RecordCache {
 
   // Holds until the next insert().
   std::optional<std::string_view> find(const KeyIdentity& key);
-  // Not one that would push very many others out.
   void insert(const KeyIdentity& key, std::string_view record);
   void erase(const KeyIdentity& key);
   void clear() { begin_ = end_; }

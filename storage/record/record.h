@@ -16,6 +16,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
+#include "storage/record/value_bytes.h"
 #include "storage/record/version_vector.h"
 
 namespace ringkv {
@@ -37,7 +38,7 @@ struct Version {
   VersionKind kind = VersionKind::kValue;
   HybridTime time = 0;
   uint64_t expires_at_ms = 0;  // since 1970; 0: never
-  std::string value;           // empty for a tombstone
+  ValueBytes value;            // empty for a tombstone
   OperationId operation;       // outside the hash
   Source source = Source::kPut;
   // These two are set only in a consistent bucket, and there in every version but a tombstone.

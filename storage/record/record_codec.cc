@@ -311,6 +311,26 @@ Status malformed(std::string_view bytes) {
   return corruption(cat("a record of ", bytes.size(), " bytes is malformed"));
 }
 
+// Without a buffer, the values are copied.
+Result<Record> read_whole_record(std::string_view bytes, const std::shared_ptr<const std::string>& buffer,
+                                 Hash128& stored_hash) {
+  ByteReader reader(bytes);
+  if (Status format = read_format(reader); !format.ok()) return format;
+  RecordHead head = read_head(reader);
+  Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
+  std::array<size_t, kRecordVersionsMax> value_bytes;
+  for (size_t i = 0; i < head.dots.size(); ++i)
+    value_bytes[i] = read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader,
+                                     record.versions[i], kIntentBytesMax);
+  for (size_t i = 0; i < head.dots.size(); ++i) {
+    const std::string_view value = reader.bytes(value_bytes[i]);
+    record.versions[i].value = buffer == nullptr ? ValueBytes(std::string(value)) : ValueBytes(buffer, value);
+  }
+  if (!reader.finished() || bytes[0] != format_of(record.versions)) return malformed(bytes);
+  stored_hash = head.hash;
+  return record;
+}
+
 }  // namespace
 
 Status empty_record() { return corruption("a record of 0 bytes"); }
@@ -357,18 +377,11 @@ Result<Record> decode_record(std::string_view bytes) {
 }
 
 Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash) {
-  ByteReader reader(bytes);
-  if (Status format = read_format(reader); !format.ok()) return format;
-  RecordHead head = read_head(reader);
-  Record record{std::move(head.context), std::vector<Version>(head.dots.size())};
-  std::array<size_t, kRecordVersionsMax> value_bytes;
-  for (size_t i = 0; i < head.dots.size(); ++i)
-    value_bytes[i] = read_attributes(bytes[0], head.dots[i], record.context.highest_time, reader,
-                                     record.versions[i], kIntentBytesMax);
-  for (size_t i = 0; i < head.dots.size(); ++i) record.versions[i].value = reader.bytes(value_bytes[i]);
-  if (!reader.finished() || bytes[0] != format_of(record.versions)) return malformed(bytes);
-  stored_hash = head.hash;
-  return record;
+  return read_whole_record(bytes, nullptr, stored_hash);
+}
+
+Result<Record> decode_shared_record(const std::shared_ptr<const std::string>& bytes, Hash128& stored_hash) {
+  return read_whole_record(*bytes, bytes, stored_hash);
 }
 
 Result<RecordOutline> decode_record_outline(std::string_view bytes) {

@@ -58,6 +58,8 @@ struct RecordOutline {
 struct EncodedRecord {
   std::shared_ptr<const std::string> bytes;
   RecordHead head;
+  // A large record has one for each version. They let the cache skip reading the entries of a hash or set.
+  std::vector<std::shared_ptr<const EntryIndex>> indexes = {};
 };
 
 RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_bytes);
@@ -68,6 +70,8 @@ void encode_record(const Record& record, const Hash128& hash, uint64_t content_b
 // Bytes from outside: refused when malformed, never trusted. CORRUPTION otherwise.
 Result<Record> decode_record(std::string_view bytes);
 Result<Record> decode_record(std::string_view bytes, Hash128& stored_hash);
+// The large values of the result share the buffer.
+Result<Record> decode_shared_record(const std::shared_ptr<const std::string>& bytes, Hash128& stored_hash);
 Result<RecordHead> decode_record_head(std::string_view bytes);
 Result<RecordOutline> decode_record_outline(std::string_view bytes);
 bool encodes_intent(std::string_view record);

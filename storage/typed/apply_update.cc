@@ -6,26 +6,18 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
 #include "base/plants.h"
+#include "base/requests/partial_read.h"
 #include "base/text.h"
 #include "ringkv/whole_key_types.h"
 #include "storage/typed/renewed_values.h"
 #include "storage/typed/state_codec.h"
+#include "storage/typed/state_reads.h"
 #include "storage/typed/typed_state.h"
 
 namespace ringkv {
 namespace {
-
-// An entry of a result takes some 64 bytes of memory beside its text.
-constexpr size_t kResultEntryCost = 16;
-
-size_t result_bytes(const OperationResult& result) {
-  if (!result.value) return 0;
-  size_t bytes = result.value->bytes.size();
-  for (const ValueEntry& entry : result.value->entries)
-    bytes += entry.name.size() + entry.value.size() + kResultEntryCost;
-  return bytes;
-}
 
 // See TypedState::first_usable_mark.
 void guard_expired_siblings(TypedState& state, const Record& record, const UpdateMoment& moment) {
@@ -53,7 +45,7 @@ std::vector<TypedState> sibling_states(const Record& record, uint64_t now_ms) {
     if (copy == states.end()) {
       states.push_back(std::move(state));
     } else {
-      join_state(*copy, std::move(state));
+      join_state(*copy, state);
     }
   }
   return states;
@@ -68,7 +60,7 @@ bool bars_expiry(const Operation& operation, uint64_t present, uint64_t wanted) 
 
 bool uses_string(const Operation& operation) {
   using Kind = Operation::Kind;
-  return operation.get || operation.kind == Kind::kRead || operation.kind == Kind::kIncrement ||
+  return operation.get || is_read(operation) || operation.kind == Kind::kIncrement ||
          operation.kind == Kind::kAppend || operation.kind == kProgramOperation;
 }
 
@@ -95,10 +87,10 @@ class Updater {
 
   // An operation with a fault changes nothing.
   OperationResult apply(const Operation& operation) {
-    using Kind = Operation::Kind;
+    if (is_read(operation)) return read_state(state_, operation);
     if (operation.get && is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
     std::optional<Value> before;
-    if ((operation.get || operation.kind == Kind::kRead) && exists()) before = value_of(*state_);
+    if (operation.get && exists()) before = value_of(*state_);
     OperationResult result = change(operation);
     if (result.fault == OperationFault::kNone) result.value = std::move(before);
     return result;
@@ -109,8 +101,11 @@ class Updater {
     siblings_ = std::move(copy.siblings_);
     changed_ = copy.changed_;
     has_new_expiry_ = copy.has_new_expiry_;
-    entries_bytes_ = copy.entries_bytes_;
+    writes_ = copy.writes_;
   }
+
+  // The count rises with each operation that changes the key.
+  size_t writes() const { return writes_; }
 
   void finish(AppliedUpdate& applied) {
     applied.outcome.written = changed_ || has_new_expiry_;
@@ -124,8 +119,9 @@ class Updater {
     }
     if (state_->type != ValueType::kString) {
       if (changed_) note_seen();
-      applied.percent_of_limit = static_cast<uint32_t>(std::max(
-          100 * state_->entries.size() / kValueEntriesMax, 100 * entries_bytes() / kValueEntriesBytesMax));
+      applied.percent_of_limit =
+          static_cast<uint32_t>(std::max(100 * state_->entries.size() / kValueEntriesMax,
+                                         100 * state_->entries.content_bytes() / kValueEntriesBytesMax));
     }
     applied.kind = typed_kind(state_->type);
     applied.value = encode_state(*state_);
@@ -172,8 +168,9 @@ class Updater {
     return result;
   }
 
-  size_t entry_bytes(std::string_view name, const std::vector<Add>& adds) const {
-    return adds.empty() ? 0 : name.size() + text_of(cell_of(adds, moment_.retired)).size();
+  void note_change() {
+    changed_ = true;
+    ++writes_;
   }
 
   // A plain version says that its bytes and its expiry were both set at its own time.
@@ -186,8 +183,6 @@ class Updater {
   OperationResult change(const Operation& operation) {
     using Kind = Operation::Kind;
     switch (operation.kind) {
-      case Kind::kRead:
-        return {.number = exists() ? 1 : 0};
       case Kind::kSet:
         return set(operation);
       case Kind::kDelete:
@@ -205,6 +200,7 @@ class Updater {
       case Kind::kAtLeast:
       case Kind::kAtMost:
         return bounded_number(operation);
+      case Kind::kRead:  // apply() has answered it.
       case Kind::kSetAdd:
       case Kind::kSetRemove:
         break;
@@ -217,9 +213,7 @@ class Updater {
       return {OperationFault::kWrongType};
     if (!exists()) return {};
     if (bound.entries.empty()) return number_in(state_->cell);
-    const auto field = state_->entries.find(bound.entries.front().name);
-    return field == state_->entries.end() ? OperationResult()
-                                          : number_in(cell_of(field->second, moment_.retired));
+    return number_in(cell_of(state_->entries.find(bound.entries.front().name), moment_.retired));
   }
 
   // Returns 0 for never, 1 for any time that has passed, and nothing for one that is out of range.
@@ -238,6 +232,7 @@ class Updater {
 
   void set_expiry(uint64_t expires_at_ms) {
     has_new_expiry_ = true;
+    ++writes_;
     state_->expires_at_ms = expires_at_ms;
     state_->expiry_time = moment_.time;
     if (expires_at_ms == 1) state_.reset();
@@ -250,7 +245,6 @@ class Updater {
     VersionVector seen = was_emptied ? std::move(state_->seen) : VersionVector();
     const uint64_t first_usable_mark = was_emptied ? state_->first_usable_mark : 0;
     seen.read_marks_by(moment_.retired);
-    entries_bytes_ = 0;
     return state_.emplace(TypedState{.type = type,
                                      .seen = std::move(seen),
                                      .expires_at_ms = *expiry_of({}),
@@ -269,7 +263,7 @@ class Updater {
       next.expiry_time = state_->expiry_time;
     }
     state_ = std::move(next);
-    changed_ = true;
+    note_change();
     if (!keeps_expiry) set_expiry(*expires_at_ms);
     return {.number = 1};
   }
@@ -277,6 +271,7 @@ class Updater {
   OperationResult remove() {
     const OperationResult result{.number = exists() ? 1 : 0};
     changed_ = changed_ || had_live_version_;
+    if (changed_ && state_) ++writes_;
     state_.reset();
     return result;
   }
@@ -285,7 +280,7 @@ class Updater {
     if (drops_siblings()) return {OperationFault::kLastWriterWins};
     if (is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
     OperationResult result = increment(state_for(ValueType::kString).cell, amount);
-    changed_ = changed_ || result.fault == OperationFault::kNone;
+    if (result.fault == OperationFault::kNone) note_change();
     return result;
   }
 
@@ -296,9 +291,9 @@ class Updater {
     if (bytes + suffix.size() > kValueBytesMax) return {OperationFault::kTooLarge};
     Cell& cell = state_for(ValueType::kString).cell;
     if (has_shares) cell = {text_of(cell)};
-    cell.base += suffix;
+    cell.base.append(suffix);
     cell.base_time = moment_.time;
-    changed_ = true;
+    note_change();
     return {.number = static_cast<int64_t>(cell.base.size())};
   }
 
@@ -323,6 +318,7 @@ class Updater {
       sibling.expires_at_ms = wanted;
       sibling.expiry_time = moment_.time;
       has_new_expiry_ = true;
+      ++writes_;
       result.number = 1;
     }
     std::erase_if(siblings_, [](const TypedState& sibling) { return sibling.expires_at_ms == 1; });
@@ -340,65 +336,46 @@ class Updater {
   OperationResult change_entries(ValueType type, const Operation& operation) {
     if (drops_siblings()) return {OperationFault::kLastWriterWins};
     if (is_other_than(type)) return {OperationFault::kWrongType};
-    auto& entries = state_for(type).entries;
+    EntryTable& entries = state_for(type).entries;
     const size_t count_before = entries.size();
-    const size_t bytes_before = entries_bytes();
+    const size_t bytes_before = entries.content_bytes();
     OperationResult result;
-    std::vector<std::pair<std::string_view, std::vector<Add>>> undo;
+    std::vector<std::pair<std::string_view, Adds>> undo;
     for (const ValueEntry& entry : operation.entries) {
-      const auto found = entries.find(entry.name);
-      std::optional<std::vector<Add>> next =
-          next_adds(operation, entry, found == entries.end() ? nullptr : &found->second, result);
-      if (next) undo.emplace_back(entry.name, replace_adds(entry.name, *std::move(next)));
+      std::optional<Adds> next = next_adds(operation, entry, entries.find(entry.name), result);
+      if (next) undo.emplace_back(entry.name, entries.replace(entry.name, *std::move(next)));
     }
-    const bool too_many = entries.size() > kValueEntriesMax && entries.size() > count_before;
-    if (too_many || (entries_bytes() > kValueEntriesBytesMax && entries_bytes() > bytes_before)) {
+    const bool too_many = entries.size() > std::max(kValueEntriesMax, count_before);
+    if (too_many || entries.content_bytes() > std::max(kValueEntriesBytesMax, bytes_before)) {
       for (auto step = undo.rbegin(); step != undo.rend(); ++step)
-        replace_adds(step->first, std::move(step->second));
+        entries.replace(step->first, std::move(step->second));
       return {OperationFault::kTooLarge};
     }
-    changed_ = changed_ || !undo.empty();
+    if (!undo.empty()) note_change();
     return result;
   }
 
   // Returns nothing if the entry stays as it is. An add of a member that is there counts too, because it must
   // survive a concurrent removal.
-  std::optional<std::vector<Add>> next_adds(const Operation& operation, const ValueEntry& entry,
-                                            const std::vector<Add>* present, OperationResult& result) const {
+  std::optional<Adds> next_adds(const Operation& operation, const ValueEntry& entry, const Adds& present,
+                                OperationResult& result) const {
     using Kind = Operation::Kind;
     if (operation.kind == Kind::kHashDelete || operation.kind == Kind::kSetRemove) {
-      if (present == nullptr) return std::nullopt;
+      if (present.empty()) return std::nullopt;
       ++result.number;
-      return std::vector<Add>();
+      return Adds();
     }
     Cell cell;
     if (operation.kind == Kind::kHashIncrement) {
-      if (present != nullptr) cell = cell_of(*present, moment_.retired);
+      cell = cell_of(present, moment_.retired);
       result = increment(cell, operation.amount);
       if (result.fault != OperationFault::kNone) return std::nullopt;
     } else {
-      if (present != nullptr && operation.if_absent) return std::nullopt;
-      if (present == nullptr) ++result.number;
+      if (!present.empty() && operation.if_absent) return std::nullopt;
+      if (present.empty()) ++result.number;
       if (operation.kind == Kind::kHashSet) cell = {entry.value, moment_.time};
     }
-    return std::vector<Add>{{moment_.dot, std::move(cell)}};
-  }
-
-  // An empty list stands for an absent entry. Returns the list that was there.
-  std::vector<Add> replace_adds(std::string_view name, std::vector<Add> adds) {
-    const auto place = state_->entries.try_emplace(std::string(name)).first;
-    *entries_bytes_ += entry_bytes(name, adds);
-    *entries_bytes_ -= entry_bytes(name, place->second);
-    place->second.swap(adds);
-    if (place->second.empty()) state_->entries.erase(place);
-    return adds;
-  }
-
-  size_t entries_bytes() {
-    if (entries_bytes_) return *entries_bytes_;
-    size_t bytes = 0;
-    for (const auto& [name, adds] : state_->entries) bytes += entry_bytes(name, adds);
-    return entries_bytes_.emplace(bytes);
+    return Adds{{moment_.dot, std::move(cell)}};
   }
 
   const Record& record_;
@@ -409,7 +386,7 @@ class Updater {
   const bool had_live_version_;
   bool changed_ = false;  // the value
   bool has_new_expiry_ = false;
-  std::optional<size_t> entries_bytes_;  // counted when it is first needed
+  size_t writes_ = 0;
 };
 
 // A program changes a copy of the state, which is made at its first write.
@@ -418,7 +395,7 @@ class ProgramDraft final : public ProgramKey {
   ProgramDraft(Updater& updater, const UpdateMoment& moment) : updater_(updater), moment_(moment) {}
 
   OperationResult apply(const Operation& operation) override {
-    if (!changed_ && operation.kind != Operation::Kind::kRead) changed_.emplace(updater_);
+    if (!changed_ && !is_read(operation)) changed_.emplace(updater_);
     return (changed_ ? *changed_ : updater_).apply(operation);
   }
   uint64_t now_ms() const override { return moment_.now_ms; }
@@ -482,8 +459,10 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
       return too_many_siblings(
           "the update needs one value, but the key has siblings: get it and put one value with its context");
     }
+    const size_t writes_before = updater.writes();
     const OperationResult& result = applied.outcome.results.emplace_back(
         is_program ? run_program(operation.value, updater, moment) : updater.apply(operation));
+    if (update.operations.size() > 1) applied.has_written.push_back(updater.writes() != writes_before);
     if (is_program && result.value && result.value->bytes.empty())
       return overloaded("scripts have used up their share of the node's time");
     if (result.fault != OperationFault::kNone && (!update.keep_going || is_bound(operation))) {
@@ -504,8 +483,25 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
   }
   updater.finish(applied);
   if (applied.value.size() > kUpdateBytesMax)
-    return too_large("its siblings together are too large to store as one: delete the key");
+    return too_large(
+        "concurrent writes have made it too large to store as one value: remove more entries in one update, "
+        "or delete the key");
   return applied;
+}
+
+std::vector<std::string> encode_outcomes_of_parts(AppliedUpdate& applied, std::span<const size_t> parts) {
+  std::vector<std::string> outcomes;
+  size_t next = 0;
+  for (const size_t operations : parts) {
+    UpdateOutcome part{.now_ms = applied.outcome.now_ms};
+    for (const size_t end = next + operations; next < end; ++next) {
+      part.written = part.written || applied.has_written[next];
+      part.results.push_back(std::move(applied.outcome.results[next]));
+    }
+    outcomes.push_back(encode_outcome(part));
+  }
+  CHECK(next == applied.outcome.results.size());
+  return outcomes;
 }
 
 }  // namespace ringkv

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "base/requests/key_program.h"
 #include "base/requests/update_codec.h"
@@ -28,11 +30,12 @@ struct AppliedUpdate {
   UpdateOutcome outcome;
   // If outcome.written, the version that replaces all siblings.
   VersionKind kind = VersionKind::kTombstone;
-  std::string value = {};
+  ValueBytes value = {};
   uint64_t expires_at_ms = 0;
   uint32_t percent_of_limit = 0;  // of a hash or set that was written
   // A new expiry keeps plain siblings, so these versions stand beside that one. They have no dot or time yet.
   std::vector<Version> siblings = {};
+  std::vector<bool> has_written = {};  // for each operation, if there are several
 };
 
 // False if the result does not depend on what the key holds, so the record's versions may be left out.
@@ -40,5 +43,9 @@ bool needs_present_value(const Update& update);
 
 // An error means that nothing is to be written.
 Result<AppliedUpdate> apply_update(const Update& update, const Record& record, const UpdateMoment& moment);
+
+// The update was made of several updates, which had so many operations each. This moves the results into one
+// encoded outcome for each of them.
+std::vector<std::string> encode_outcomes_of_parts(AppliedUpdate& applied, std::span<const size_t> parts);
 
 }  // namespace ringkv

@@ -22,8 +22,9 @@ std::optional<int64_t> base_number(const Cell& cell) {
   // Parsing would read all of a long run of zeros, once for each increment of an update.
   if (cell.base.size() > kIntegerBytesMax) return std::nullopt;
   int64_t number = 0;
-  const char* end = cell.base.data() + cell.base.size();
-  if (std::from_chars(cell.base.data(), end, number).ec != std::errc() || std::to_string(number) != cell.base)
+  const std::string_view base = cell.base;
+  if (std::from_chars(base.data(), base.data() + base.size(), number).ec != std::errc() ||
+      std::to_string(number) != base)
     return std::nullopt;
   return number;
 }
@@ -89,7 +90,7 @@ void fold_shares(Cell& cell, const Mark& mark, const RetiredBoots& retired) {
 }
 
 void join_cell(Cell& cell, const Cell& other, const RetiredBoots* retired) {
-  if (std::tie(other.base_time, other.base) > std::tie(cell.base_time, cell.base)) {
+  if (std::tuple(other.base_time, other.base.view()) > std::tuple(cell.base_time, cell.base.view())) {
     cell.base = other.base;
     cell.base_time = other.base_time;
   }
@@ -133,9 +134,9 @@ std::string wide_text(WideSum number) {
   return {digits.rbegin(), digits.rend()};
 }
 
-std::string text_of(const Cell& cell) {
+ValueBytes text_of(const Cell& cell) {
   const std::optional<int64_t> base = cell.shares.empty() ? std::nullopt : base_number(cell);
-  return base ? wide_text(total_of(cell, *base)) : cell.base;
+  return base ? ValueBytes(wide_text(total_of(cell, *base))) : cell.base;
 }
 
 OperationResult number_in(const Cell& cell) {

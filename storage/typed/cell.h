@@ -26,7 +26,7 @@ struct Share {
 };
 
 struct Cell {
-  std::string base = {};
+  ValueBytes base = {};
   HybridTime base_time = 0;        // zero: it was never set, and counts from 0
   std::vector<Share> shares = {};  // in order of their first dots
 
@@ -49,7 +49,7 @@ bool is_origin(const Share& share);
 bool is_renewed(const Cell& cell);
 
 // The base plus the shares. A base that is no integer stands alone.
-std::string text_of(const Cell& cell);
+ValueBytes text_of(const Cell& cell);
 std::string wide_text(WideSum number);
 
 // Returns the base plus the shares, or the fault if that is no integer of 64 bits.

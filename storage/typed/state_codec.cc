@@ -1,11 +1,13 @@
 #include "storage/typed/state_codec.h"
 
-#include <algorithm>
+#include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "base/bytes.h"
 #include "base/text.h"
+#include "storage/typed/cell_codec.h"
 
 // Part of format 2 of a record. Numbers without a size are varints, and a list begins with its count.
 //
@@ -24,164 +26,79 @@ namespace ringkv {
 namespace {
 
 constexpr size_t kStateActorBytes = 16;
-constexpr size_t kDotBytesMin = 2;
-constexpr size_t kShareBytesMin = 20;
 
-class StateWriter {
- public:
-  explicit StateWriter(std::string& bytes) : out_(bytes) {}
+ActorUses actors_of_state(const TypedState& state) {
+  ActorUses uses = state.entries.actor_uses();
+  std::erase_if(uses, [](const auto& use) { return use.second == 0; });
+  for (const Share& share : state.cell.shares) uses.try_emplace(share.first.actor);
+  for (const VersionVector::Entry& entry : state.seen.entries()) uses.try_emplace(entry.actor);
+  return uses;
+}
 
-  void write(const TypedState& state) {
-    note_actors(state);
-    out_.varint(state.expiry_time);
-    out_.varint(actors_.size());
-    for (const Actor& actor : actors_) {
-      out_.u64(actor.node.value);
-      out_.u64(actor.boot.value);
-    }
-    if (state.type == ValueType::kString) return write(state.cell);
-    out_.varint(state.seen.entries().size());
-    for (const VersionVector::Entry& entry : state.seen.entries()) write(Dot{entry.actor, entry.counter});
-    out_.varint(state.entries.size());
-    for (const auto& [name, adds] : state.entries) {
-      out_.string(name);
-      out_.varint(adds.size());
-      for (const Add& add : adds) {
-        write(add.dot);
-        if (state.type == ValueType::kHash) write(add.cell);
-      }
-    }
+VersionVector read_seen(const std::vector<Actor>& actors, ByteReader& in) {
+  VersionVector seen;
+  for (size_t left = in.count(kDotBytesMin); left > 0 && in.ok(); --left) {
+    const Dot dot = read_state_dot(actors, in);
+    if (!seen.empty() && seen.entries().back().actor >= dot.actor) in.fail();
+    seen.raise(dot.actor, dot.counter);
   }
-
- private:
-  void note(const Actor& actor) {
-    const auto place = std::lower_bound(actors_.begin(), actors_.end(), actor);
-    if (place == actors_.end() || *place != actor) actors_.insert(place, actor);
-  }
-
-  void note_actors(const TypedState& state) {
-    for (const Share& share : state.cell.shares) note(share.first.actor);
-    for (const VersionVector::Entry& entry : state.seen.entries()) note(entry.actor);
-    for (const auto& [name, adds] : state.entries) {
-      for (const Add& add : adds) {
-        note(add.dot.actor);
-        for (const Share& share : add.cell.shares) note(share.first.actor);
-      }
-    }
-  }
-
-  void write(const Dot& dot) {
-    out_.varint(std::lower_bound(actors_.begin(), actors_.end(), dot.actor) - actors_.begin());
-    out_.varint(dot.counter);
-  }
-
-  void write(const Cell& cell) {
-    out_.string(cell.base);
-    out_.varint(cell.base_time);
-    out_.varint(cell.shares.size());
-    for (const Share& share : cell.shares) {
-      write(share.first);
-      out_.varint(share.last_counter);
-      out_.varint(share.last_time);
-      out_.u64(static_cast<uint64_t>(share.sum));
-      out_.u64(static_cast<uint64_t>(share.sum >> 64));
-    }
-  }
-
-  ByteWriter out_;
-  std::vector<Actor> actors_;
-};
-
-// After a wrong field the reader fails and yields zeros, so the loops end by themselves.
-class StateReader {
- public:
-  explicit StateReader(std::string_view bytes) : in_(bytes) {}
-
-  TypedState read(ValueType type) {
-    TypedState state{.type = type, .expiry_time = in_.varint()};
-    actors_.resize(in_.count(kStateActorBytes));
-    for (Actor& actor : actors_) actor = {{in_.u64()}, {in_.u64()}};
-    if (type == ValueType::kString) {
-      state.cell = read_cell();
-      return state;
-    }
-    for (size_t left = in_.count(kDotBytesMin); left > 0 && in_.ok(); --left) {
-      const Dot dot = read_dot();
-      expect(state.seen.empty() || state.seen.entries().back().actor < dot.actor);
-      state.seen.raise(dot.actor, dot.counter);
-    }
-    for (size_t left = in_.count(2 + kDotBytesMin); left > 0 && in_.ok(); --left) {
-      const std::string_view name = in_.string(in_.rest().size());
-      expect(state.entries.empty() || state.entries.rbegin()->first < name);
-      state.entries.emplace_hint(state.entries.end(), name, read_adds(state));
-    }
-    return state;
-  }
-
-  uint64_t read_first_usable_mark() {
-    if (in_.finished()) return 0;
-    const uint64_t number = in_.varint();
-    expect(number > 1);
-    return number;
-  }
-
-  bool finished() const { return in_.finished(); }
-
- private:
-  void expect(bool holds) {
-    if (!holds) in_.fail();
-  }
-
-  Dot read_dot() {
-    const uint64_t index = in_.varint();
-    const uint64_t counter = in_.varint();
-    expect(index < actors_.size() && counter > 0);
-    return in_.ok() ? Dot{actors_[index], counter} : Dot();
-  }
-
-  std::vector<Add> read_adds(const TypedState& state) {
-    std::vector<Add> adds;
-    for (size_t left = in_.count(kDotBytesMin); left > 0 && in_.ok(); --left) {
-      const Dot dot = read_dot();
-      expect((state.seen.has_marks() || state.seen.covers(dot)) && (adds.empty() || adds.back().dot < dot));
-      adds.push_back({dot, state.type == ValueType::kHash ? read_cell() : Cell()});
-    }
-    expect(!adds.empty());
-    return adds;
-  }
-
-  Cell read_cell() {
-    Cell cell{std::string(in_.string(in_.rest().size())), in_.varint()};
-    for (size_t left = in_.count(kShareBytesMin); left > 0 && in_.ok(); --left) {
-      Share share{read_dot(), in_.varint(), in_.varint()};
-      const uint64_t low = in_.u64();
-      share.sum = static_cast<WideSum>(static_cast<int64_t>(in_.u64())) << 64 | low;
-      expect(cell.shares.empty() || cell.shares.back().first < share.first);
-      cell.shares.push_back(share);
-    }
-    return cell;
-  }
-
-  ByteReader in_;
-  std::vector<Actor> actors_;
-};
+  return seen;
+}
 
 }  // namespace
 
-std::string encode_state(const TypedState& state) {
+ValueBytes encode_state(const TypedState& state) {
+  const ActorUses uses = actors_of_state(state);
+  std::vector<Actor> actors;
   std::string bytes;
-  StateWriter(bytes).write(state);
-  if (state.first_usable_mark != 0) ByteWriter(bytes).varint(state.first_usable_mark);
-  return bytes;
+  ByteWriter out(bytes);
+  out.varint(state.expiry_time);
+  out.varint(uses.size());
+  for (const auto& [actor, count] : uses) {
+    actors.push_back(actor);
+    out.u64(actor.node.value);
+    out.u64(actor.boot.value);
+  }
+  std::shared_ptr<const EntryIndex> index;
+  if (state.type == ValueType::kString) {
+    write_cell(state.cell, actors, out);
+  } else {
+    out.varint(state.seen.entries().size());
+    for (const VersionVector::Entry& entry : state.seen.entries())
+      write_state_dot({entry.actor, entry.counter}, actors, out);
+    index = state.entries.write(uses, bytes);
+  }
+  if (state.first_usable_mark != 0) out.varint(state.first_usable_mark);
+  ValueBytes value(std::move(bytes));
+  if (index != nullptr) value.set_index(std::move(index));
+  return value;
 }
 
-Result<TypedState> decode_state(ValueType type, std::string_view bytes) {
-  StateReader reader(bytes);
-  TypedState state = reader.read(type);
-  state.first_usable_mark = reader.read_first_usable_mark();
-  if (!reader.finished())
+Result<TypedState> decode_state(ValueType type, const ValueBytes& bytes) {
+  ByteReader in(bytes);
+  TypedState state{.type = type, .expiry_time = in.varint()};
+  std::vector<Actor> actors(in.count(kStateActorBytes));
+  for (Actor& actor : actors) actor = {{in.u64()}, {in.u64()}};
+  if (type == ValueType::kString) {
+    state.cell = read_cell(bytes, actors, in);
+  } else {
+    state.seen = read_seen(actors, in);
+    state.entries.read(bytes, std::move(actors), state.seen, in);
+  }
+  if (!in.at_end()) {
+    state.first_usable_mark = in.varint();
+    if (state.first_usable_mark <= 1) in.fail();
+  }
+  if (!in.finished())
     return corruption(cat("the state of a ", name_of(type), " is malformed (", bytes.size(), " bytes)"));
   return state;
+}
+
+void index_entries(Version& version) {
+  const bool has_entries = version.kind == VersionKind::kHash || version.kind == VersionKind::kSet;
+  if (!has_entries || version.value.index() != nullptr) return;
+  const Result<TypedState> state = decode_state(type_of(version.kind), version.value);
+  if (state.ok()) version.value.set_index(state->entries.index());
 }
 
 }  // namespace ringkv

@@ -2,15 +2,16 @@
 // part of it, because the version carries that.
 #pragma once
 
-#include <string>
-#include <string_view>
-
 #include "storage/typed/typed_state.h"
 
 namespace ringkv {
 
-std::string encode_state(const TypedState& state);
-// CORRUPTION if the bytes are malformed.
-Result<TypedState> decode_state(ValueType type, std::string_view bytes);
+// The result of a large hash or set carries its index.
+ValueBytes encode_state(const TypedState& state);
+// CORRUPTION if the bytes are malformed. If they carry an index, no entry is read.
+Result<TypedState> decode_state(ValueType type, const ValueBytes& bytes);
+
+// Gives a large hash or set its index, unless its state is malformed.
+void index_entries(Version& version);
 
 }  // namespace ringkv

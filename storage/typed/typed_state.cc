@@ -1,7 +1,6 @@
 #include "storage/typed/typed_state.h"
 
 #include <algorithm>
-#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -11,27 +10,38 @@
 namespace ringkv {
 namespace {
 
-bool has_add(const std::vector<Add>& adds, const Dot& dot) {
+bool has_add(const Adds& adds, const Dot& dot) {
   return std::any_of(adds.begin(), adds.end(), [&dot](const Add& add) { return add.dot == dot; });
 }
 
 // An add stays if both sides have it, or if the side that lacks it has never seen it.
-void join_entries(TypedState& state, TypedState other) {
-  for (auto& [name, adds] : state.entries) {
-    const auto theirs = other.entries.find(name);
-    std::erase_if(adds, [&](const Add& add) {
-      return other.seen.covers(add.dot) &&
-             (theirs == other.entries.end() || !has_add(theirs->second, add.dot));
-    });
-  }
-  for (auto& [name, adds] : other.entries) {
-    std::vector<Add>& own = state.entries[name];
+Adds joined_adds(Adds own, const VersionVector& own_seen, const Adds& theirs,
+                 const VersionVector& their_seen) {
+  std::erase_if(own, [&](const Add& add) { return their_seen.covers(add.dot) && !has_add(theirs, add.dot); });
+  for (const Add& add : theirs) {
     // `seen` does not cover an add of its own side if the list doesn't know the mark that stands for it.
-    std::erase_if(adds, [&](const Add& add) { return state.seen.covers(add.dot) || has_add(own, add.dot); });
-    std::move(adds.begin(), adds.end(), std::back_inserter(own));
-    std::sort(own.begin(), own.end(), [](const Add& a, const Add& b) { return a.dot < b.dot; });
+    if (!own_seen.covers(add.dot) && !has_add(own, add.dot)) own.push_back(add);
   }
-  std::erase_if(state.entries, [](const auto& entry) { return entry.second.empty(); });
+  std::sort(own.begin(), own.end(), [](const Add& a, const Add& b) { return a.dot < b.dot; });
+  return own;
+}
+
+// Walks both sides in order of name, and changes only the entries that differ.
+void join_entries(TypedState& state, const TypedState& other) {
+  const EntryTable own = state.entries.settled();
+  const EntryTable theirs = other.entries.settled();
+  state.entries = own;
+  for (size_t left = 0, right = 0; left < own.size() || right < theirs.size();) {
+    const bool is_own =
+        left < own.size() && (right == theirs.size() || own.name_at(left) <= theirs.name_at(right));
+    const std::string_view name = is_own ? own.name_at(left) : theirs.name_at(right);
+    const bool is_theirs = right < theirs.size() && theirs.name_at(right) == name;
+    const Adds own_adds = is_own ? own.adds_at(left++) : Adds();
+    const Adds their_adds = is_theirs ? theirs.adds_at(right++) : Adds();
+    if (own_adds == their_adds) continue;
+    Adds adds = joined_adds(own_adds, state.seen, their_adds, other.seen);
+    if (adds != own_adds) state.entries.replace(name, std::move(adds));
+  }
   state.seen.join(other.seen);
 }
 
@@ -71,7 +81,7 @@ const Version* latest_live(const Record& record, uint64_t now_ms) {
   return latest;
 }
 
-void join_state(TypedState& state, TypedState other) {
+void join_state(TypedState& state, const TypedState& other) {
   // No expiry (0) wraps around to the latest of all.
   if (std::tuple(other.expiry_time, other.expires_at_ms - 1) >
       std::tuple(state.expiry_time, state.expires_at_ms - 1)) {
@@ -80,7 +90,7 @@ void join_state(TypedState& state, TypedState other) {
   }
   state.first_usable_mark = std::max(state.first_usable_mark, other.first_usable_mark);
   state.type == ValueType::kString ? join_cell(state.cell, other.cell, state.seen.retired())
-                                   : join_entries(state, std::move(other));
+                                   : join_entries(state, other);
 }
 
 Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms) {
@@ -93,7 +103,7 @@ Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t no
     Result<TypedState> state = state_of(version, record.context.vector.retired());
     if (!state.ok()) return state.status();
     if (joined) {
-      join_state(*joined, *std::move(state));
+      join_state(*joined, *state);
     } else {
       joined = *std::move(state);
     }
@@ -101,18 +111,29 @@ Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t no
   return joined;
 }
 
-Cell cell_of(const std::vector<Add>& adds, const RetiredBoots* retired) {
-  Cell cell;
-  for (const Add& add : adds) join_cell(cell, add.cell, retired);
-  return cell;
+Value value_of(const TypedState& state) {
+  Value value{.type = state.type, .bytes = text_of(state.cell).take(), .expires_at_ms = state.expires_at_ms};
+  if (state.entries.empty()) return value;
+  const EntryTable entries = state.entries.settled();
+  value.entries.reserve(entries.size());
+  for (size_t position = 0; position < entries.size(); ++position)
+    value.entries.push_back(
+        {std::string(entries.name_at(position)), entries.text_at(position, state.seen.retired())});
+  return value;
 }
 
-Value value_of(const TypedState& state) {
-  Value value{.type = state.type, .bytes = text_of(state.cell), .expires_at_ms = state.expires_at_ms};
-  value.entries.reserve(state.entries.size());
-  for (const auto& [name, adds] : state.entries)
-    value.entries.push_back({name, text_of(cell_of(adds, state.seen.retired()))});
-  return value;
+TypedState state_with_entries(ValueType type, std::span<const ValueEntry> entries, const Dot& dot,
+                              HybridTime time) {
+  // An entry takes far more memory as a change than it does encoded.
+  constexpr size_t kChangesMax = 16'384;
+  TypedState state{.type = type, .expiry_time = time};
+  state.seen.raise(dot.actor, dot.counter);
+  size_t changes = 0;
+  for (const ValueEntry& entry : entries) {
+    state.entries.replace(entry.name, {{dot, type == ValueType::kHash ? Cell{entry.value, time} : Cell()}});
+    if (++changes % kChangesMax == 0) state.entries = state.entries.settled();
+  }
+  return state;
 }
 
 }  // namespace ringkv

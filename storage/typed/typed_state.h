@@ -5,26 +5,16 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <map>
 #include <optional>
-#include <string>
-#include <vector>
+#include <span>
 
 #include "ringkv/status.h"
 #include "ringkv/update.h"
 #include "storage/record/record.h"
 #include "storage/typed/cell.h"
+#include "storage/typed/entry_table.h"
 
 namespace ringkv {
-
-// One write of a member or field. Only a field has a cell.
-struct Add {
-  Dot dot;
-  Cell cell = {};
-
-  friend bool operator==(const Add&, const Add&) = default;
-};
 
 struct TypedState {
   ValueType type = ValueType::kString;
@@ -32,7 +22,7 @@ struct TypedState {
   // A hash or set has these two. An add that `seen` covers and `entries` lacks was removed. The marks of the
   // whole state are read by the list that `seen` has.
   VersionVector seen = {};
-  std::map<std::string, std::vector<Add>, std::less<>> entries = {};  // the adds are in order of dot
+  EntryTable entries = EntryTable(type == ValueType::kHash);
   uint64_t expires_at_ms = 0;
   HybridTime expiry_time = 0;  // of the update that set the expiry; zero if none did
   // A mark is used for this state only once the floor's mark has this number. An update that leaves out an
@@ -54,12 +44,13 @@ Result<TypedState> state_of(const Version& version, const RetiredBoots* retired 
 // Returns the latest of the live versions, whose type wins, or nullptr.
 const Version* latest_live(const Record& record, uint64_t now_ms);
 // Both states must have the same type.
-void join_state(TypedState& state, TypedState other);
+void join_state(TypedState& state, const TypedState& other);
 // Returns nothing if no version is live. Marks are read by the list that the record's context has.
 Result<std::optional<TypedState>> joined_state(const Record& record, uint64_t now_ms);
 
-// The join of a field's cells.
-Cell cell_of(const std::vector<Add>& adds, const RetiredBoots* retired);
 Value value_of(const TypedState& state);
+// Returns a hash or set whose entries were all written at once. Of entries with one name, the last one stays.
+TypedState state_with_entries(ValueType type, std::span<const ValueEntry> entries, const Dot& dot,
+                              HybridTime time);
 
 }  // namespace ringkv

@@ -48,7 +48,8 @@ Result<std::optional<Value>> joined_value(const Record& record, uint64_t now_ms)
 }
 
 void show_in(GetResult& result, Value value) {
-  result.values = {shown_value(value)};
+  result.values.clear();
+  result.values.push_back(value.type == ValueType::kString ? std::move(value.bytes) : shown_value(value));
   result.expires_at_ms = value.expires_at_ms;
   result.type = value.type;
   result.entries = std::move(value.entries);
@@ -69,9 +70,10 @@ VersionView view_of(const Version& version, const RetiredBoots* retired) {
   }
   view.value = shown_value(value_of(*state));
   describe_cell("", state->cell, view.lines);
-  for (const auto& [name, adds] : state->entries) {
-    if (view.lines.size() > kStateLinesMax) break;
-    for (const Add& add : adds) {
+  const EntryTable& entries = state->entries;
+  for (size_t position = 0; position < entries.size() && view.lines.size() <= kStateLinesMax; ++position) {
+    const std::string_view name = entries.name_at(position);
+    for (const Add& add : entries.adds_at(position)) {
       if (type == ValueType::kSet)
         view.lines.push_back(cat("member ", display_key(name), " added by ", dot_text(add.dot)));
       describe_cell(cat("field ", display_key(name), " written by ", dot_text(add.dot), ": "), add.cell,

@@ -92,6 +92,18 @@ class Contents(TwoNodes):
         self.assertEqual(self.restore(self.target, "--mode", "missing"), {"skipped": 1})
         self.compare(self.target)
 
+    def test_a_hash_and_a_set_that_merges_have_made_too_large_for_one_request_come_back(self):
+        rows = [{"key": "heavy", "type": "hash", "fields": {name: name * 7_000_000 for name in "abc"}},
+                {"key": "many", "type": "set", "members": [f"{number:040}" for number in range(300_000)]}]
+        self.ctl(self.source, "load", "-", stdin="\n".join(map(json.dumps, rows)).encode())
+        self.back_up(self.source)
+
+        self.assertEqual(self.restore(self.target), {"written": 2})
+
+        self.compare(self.target)
+        self.assertEqual(redis(self.target, ("HLEN", "heavy"), ("HSTRLEN", "heavy", "c"), ("SCARD", "many")),
+                         [3, 7_000_000, 300_000])
+
 
 class Modes(TwoNodes):
     BACKED_UP = {"a:both": "backup", "a:backup": "backup", "b:backup": "backup"}

@@ -219,8 +219,9 @@ class HashesAndSets(FileCase):
             self.assert_said(cause)
 
     def test_one_that_cannot_grow_is_stored_with_a_warning(self):
-        sets = [{"key": f"s{count}", "type": "set", "members": list(range(count))} for count in (9_999, 10_000)]
-        self.assertEqual(len(self.load_objects(*sets, {"key": "h", "type": "hash", "fields": {"f": "x" * 2**20}})), 3)
+        sets = [{"key": f"s{count}", "type": "set", "members": list(range(count))} for count in (99_999, 100_000)]
+        heavy = {"key": "h", "type": "hash", "fields": {"f": "x" * 10 * 2**20}}
+        self.assertEqual(len(self.load_objects(*sets, heavy)), 3)
         self.assert_said("too large to grow", "(line 2, line 3)")
 
 

@@ -1,5 +1,5 @@
 // libFuzzer: bytes that read as the state of a counter, hash or set come back the same when they are encoded.
-// Two such states can be shown, and their join is a state that can be read.
+// Two such states can be shown and changed, and their join is a state that can be read.
 //
 // The first byte chooses the type, and the second is the length of the first state.
 #include <algorithm>
@@ -21,12 +21,22 @@ void check_comes_back(const TypedState& state) {
   CHECK(again.ok() && *again == state);
 }
 
+// The first entry goes, and the name gets an add of a new actor.
+void check_takes_changes(TypedState state, std::string_view name) {
+  if (!state.entries.empty()) state.entries.replace(std::string(state.entries.name_at(0)), {});
+  const Dot dot{{{3}, {3}}, 1};
+  state.seen.raise(dot.actor, dot.counter);
+  state.entries.replace(name, {{dot}});
+  check_comes_back(state);
+}
+
 void read_as_siblings(ValueType type, std::string_view first, std::string_view second) {
   Record record;
   for (const std::string_view bytes : {first, second}) {
-    const Result<TypedState> state = decode_state(type, bytes);
+    const Result<TypedState> state = decode_state(type, std::string(bytes));
     if (!state.ok()) continue;
     check_comes_back(*state);
+    if (type != ValueType::kString) check_takes_changes(*state, second.substr(0, 2));
     const uint64_t number = record.versions.size() + 1;
     record.versions.push_back({{{{number}, {number}}, 1}, typed_kind(type), number, 0, std::string(bytes)});
     CHECK(view_of(record.versions.back()).value == shown_value(value_of(*state)));

@@ -163,11 +163,11 @@ class Updates(unittest.TestCase):
         self.assertEqual(self.get("once").body, b"4")
 
     def test_a_set_is_limited_in_members_and_a_hash_in_bytes(self):
-        for first in range(0, 10_000, 1000):
+        for first in range(0, 100_000, 1000):
             self.update("full", *sadd(*range(first, first + 1000)))
-        self.assert_error(self.post("full", *sadd("more")), 413, "TOO_LARGE", "10,000 entries")
+        self.assert_error(self.post("full", *sadd("more")), 413, "TOO_LARGE", "100,000 entries")
         self.assertEqual(self.update("full", *sadd(0), {"op": "srem", "member": "1"}, *sadd("more")), [0, 1, 1])
-        self.update("heavy", {"op": "hset", "field": "f", "value": "v" * (2**20 - 1)})
+        self.update("heavy", {"op": "hset", "field": "f", "value": "v" * (10 * 2**20 - 1)})
         self.assert_error(self.post("heavy", incr(field="g")), 413, "TOO_LARGE", "1 MiB")
         self.assert_error(self.post("many", *[incr()] * 1001), 413, "TOO_LARGE", "at most 1000")
 

@@ -135,11 +135,11 @@ class Atomic(unittest.TestCase):
         self.assertCountEqual(sum(counts, []), range(1, 241))
 
     def test_a_hash_that_is_too_large_is_named_as_the_cause(self) -> None:
-        line = json.dumps({"key": "wide", "type": "hash", "fields": dict.fromkeys(range(10_001), "v")})
+        line = json.dumps({"key": "wide", "type": "hash", "fields": dict.fromkeys(range(100_001), "v")})
         self.assertEqual(self.cluster["n1"].kvctl("--bucket", "db3", "load", "-", stdin=line.encode()).returncode, DONE)
         for command in ["EVAL", "return 1", 2, "a", "wide"], ["RENAME", "wide", "a"], ["MSETNX", "a", 1, "wide", 1]:
             for reply in self.client.call(*command), self.transact(self.client, command):
-                self.assertRegex(reply, "^ERR key .?wide.? is too large .*10,000 entries")
+                self.assertRegex(reply, "^ERR key .?wide.? is too large .*100,000 entries")
 
     def test_a_script_that_fails_writes_nothing_and_its_transaction_goes_on(self):
         for failure in "error('late')", "redis.call('GET', 'undeclared')":

@@ -149,13 +149,14 @@ class Limits(PortTest):
         self.expect_error("^ERR ", self.call("SET", "k", b"w" * (16 * MIB + 1)))
         self.assertTrue(self.call("GET", "k") == b"v" * 16 * MIB)
 
-    def test_a_set_has_10000_members(self):
-        self.assertEqual(self.call("SADD", "t", *range(10_000)), 10_000)
+    def test_a_set_has_100000_members(self):
+        for first in (0, 50_000):
+            self.assertEqual(self.call("SADD", "t", *range(first, first + 50_000)), 50_000)
         self.expect_error("^ERR ", self.call("SADD", "t", "more"))
-        self.assertEqual(self.run_all("SADD t 7; SREM t 7; SADD t more; SCARD t"), [0, 1, 1, 10_000])
+        self.assertEqual(self.run_all("SADD t 7; SREM t 7; SADD t more; SCARD t"), [0, 1, 1, 100_000])
 
-    def test_a_hash_has_1_mib(self):
-        self.assertEqual(self.call("HSET", "h", "f", b"v" * (MIB - 1)), 1)
+    def test_a_hash_has_10_mib(self):
+        self.assertEqual(self.call("HSET", "h", "f", b"v" * (10 * MIB - 1)), 1)
         self.expect_error("^ERR ", self.call("HSET", "h", "g", ""))
         self.assertEqual(self.run_all("HSET h f short; HSET h g v"), [0, 1])
 

@@ -87,7 +87,7 @@ class FromRedis(ImportCase):
                          ("HSET", "h", binary, "", "", binary), ("SADD", "s", binary, "", 1),
                          ("HSET", "large", *range(24_000)),
                          *(("PEXPIRE", key, 9 * HOUR_MS) for key in (binary, "h", "s"))])
-        self.load(source.url, says=["606 stored", "1 larger key, such as 'large'"])
+        self.load(source.url, says=["606 stored"])
         self.assertEqual(contents(self.target), contents(source))
         for key in binary, "h", "s", "empty", "large":
             self.assertAlmostEqual(self.target.call("PEXPIRETIME", key), source.call("PEXPIRETIME", key), delta=60_000)

@@ -68,9 +68,10 @@ class SmallCommands(consistent_test.ClusterTest):
 
     def test_hincrbyfloat_adds_no_field_to_a_full_hash(self):
         connection = self.connect()
-        self.assertEqual(connection.call("HSET", "full", *(word for n in range(10_000) for word in (n, 1))), 10_000)
+        for first in range(0, 100_000, 25_000):
+            connection.call("HSET", "full", *(word for n in range(first, first + 25_000) for word in (n, 1)))
         self.assertEqual(connection.call("HINCRBYFLOAT", "full", "new", 1), connection.call("HSET", "full", "new", 1))
-        self.assertEqual(connection.pipeline([["HINCRBYFLOAT", "full", 7, 0.5], ["HLEN", "full"]]), [b"1.5", 10_000])
+        self.assertEqual(connection.pipeline([["HINCRBYFLOAT", "full", 7, 0.5], ["HLEN", "full"]]), [b"1.5", 100_000])
 
     def test_spop_chooses_any_member_and_keeps_the_expiry(self):
         commands = [["MULTI"], ["SADD", "pot", *"abc"], ["EXPIRE", "pot", 1000, "NX"]]

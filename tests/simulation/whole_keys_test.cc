@@ -130,6 +130,33 @@ TEST_F(ExportsAndImports, AnImportedHashTakesUpdatesAndMayBeLargerThanTheirLimit
   EXPECT_TRUE(only_key(3) == whole);
 }
 
+// Two owners that are apart can each fill a hash to its limit.
+TEST_F(ExportsAndImports, AHashThatIsTooLargeForOneVersionComesBackWhole) {
+  WholeKey whole{.key = "k", .siblings = {{"", kFarAhead}}, .type = ValueType::kHash};
+  for (char name = 'a'; name < 'e'; ++name)
+    whole.entries.push_back({{name}, std::string(size_t{5} << 20, name)});
+
+  ASSERT_EQ(entries_of_first_part(whole.entries), 3U);
+  WholeKey first = whole;
+  WholeKey second = whole;
+  first.entries.pop_back();
+  second.entries = {whole.entries.back()};
+
+  ClientPut step{.bucket = bucket_, .key = "k", .change = EncodedImport{encode_part_of_import(first)}};
+  ASSERT_EQ(ring_.ask_at(1, step).status, Status());
+  step.change = EncodedImport{encode_part_of_import(second)};
+  step.context = "";
+  ASSERT_EQ(ring_.ask_at(1, step).status, Status());
+
+  EXPECT_TRUE(only_key(2) == whole);
+  const std::string removal = encode_update({ringkv::Operation::hash_delete("d")}, false);
+  ASSERT_EQ(
+      ring_.ask_at(2, ClientPut{.bucket = bucket_, .key = "k", .change = EncodedUpdate{removal}}).status,
+      Status());
+  whole.entries.pop_back();
+  EXPECT_TRUE(only_key(3) == whole);
+}
+
 TEST_F(ExportsAndImports, AMalformedImportWritesNothing) {
   EXPECT_EQ(import(1, {.key = "k"}), invalid_argument("key 'k': an import needs at least one value"));
   EXPECT_EQ(ring_.ask_at(1, ClientPut{.bucket = bucket_, .key = "k", .change = EncodedImport{"\x07"}}).status,

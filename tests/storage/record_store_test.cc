@@ -247,15 +247,15 @@ TEST(RecordStore, WhatWasStampedHereIsAtHandOnceItIsCommitted) {
   ASSERT_TRUE(fixture.engine->write(*first.batch, true).ok());
   fixture.put("k", "2");
   fixture.store->committed(first);
-  std::string bytes;
-  ASSERT_EQ(*fixture.store->read_cached(place, bytes), Lookup::kFound);
-  EXPECT_EQ(decode_record(bytes)->versions.at(0).value, "1");
+  StoredRecord stored;
+  ASSERT_EQ(*fixture.store->read_cached(place, stored), Lookup::kFound);
+  EXPECT_EQ(stored.decode()->versions.at(0).value, "1");
 
   ASSERT_TRUE(fixture.commit().ok());
   fixture.disk.set_blocking_share(1, 1);
 
-  ASSERT_EQ(*fixture.store->read_cached(place, bytes), Lookup::kFound);
-  EXPECT_EQ(decode_record(bytes)->versions.at(0).value, "2");
+  ASSERT_EQ(*fixture.store->read_cached(place, stored), Lookup::kFound);
+  EXPECT_EQ(stored.decode()->versions.at(0).value, "2");
 }
 
 TEST(RecordStore, ASyncWithNothingToWritePutsOnDiskWhatWasBuffered) {
@@ -276,8 +276,8 @@ TEST(RecordStore, AKeyWithoutBytesIsDamagedAndNotAbsent) {
   StoreFixture fixture;
   fixture.store->stage(Family::kData, fixture.place("k").storage_key, "");
   ASSERT_TRUE(fixture.commit().ok());
-  std::string bytes;
-  EXPECT_EQ(fixture.store->read_cached(fixture.place("k"), bytes).status().code(), StatusCode::kCorruption);
+  StoredRecord stored;
+  EXPECT_EQ(fixture.store->read_cached(fixture.place("k"), stored).status().code(), StatusCode::kCorruption);
 }
 
 }  // namespace

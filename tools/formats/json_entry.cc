@@ -288,8 +288,7 @@ class EntryParser {
   // An import may be larger than an update can make a key. Beyond the import's limits, the row is refused.
   void remark_on_size() {
     const size_t count = entry_.entries.size();
-    size_t bytes = 0;
-    for (const ValueEntry& entry : entry_.entries) bytes += entry.name.size() + entry.value.size();
+    const uint64_t bytes = entries_bytes(entry_);
     if (count < kValueEntriesMax && bytes < kValueEntriesBytesMax) return;
     if (count > kImportEntriesMax || bytes > kImportEntriesBytesMax) return;
     remark("a hash or set is too large to grow, because updates stop at " + std::to_string(kValueEntriesMax) +

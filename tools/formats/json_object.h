@@ -9,10 +9,11 @@
 #include <vector>
 
 #include "ringkv/status.h"
+#include "ringkv/whole_key_types.h"
 
 namespace ringkv::tools {
 
-inline constexpr size_t kJsonItemsMax = 200'000;  // fields of one object, or elements of one list
+inline constexpr size_t kJsonItemsMax = kImportEntriesMax;  // fields of one object, or elements of one list
 
 // The functions that take `json` need valid JSON without blanks around it, such as JsonField::json.
 inline bool is_json_string(std::string_view json) { return json.front() == '"'; }

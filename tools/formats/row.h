@@ -29,6 +29,13 @@ struct LoadEntry {
   std::string bucket = {};        // The row names it, but the load doesn't go by it.
 };
 
+// Returns the bytes of the names and values of a hash or set.
+inline uint64_t entries_bytes(const LoadEntry& entry) {
+  uint64_t bytes = 0;
+  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
+  return bytes;
+}
+
 // These two read the text of a field or cell. A ttl without a unit is in seconds. An expiry time after the
 // year 9999 becomes the end of that year.
 Result<std::chrono::milliseconds> parse_row_ttl(const std::string& text);

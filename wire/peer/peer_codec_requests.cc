@@ -30,7 +30,7 @@ std::string packed_inspection(const ReplicaGetReply& reply) {
     std::string bytes;
     encode_record(record, {}, 0, bytes);
     if (packed.size() + bytes.size() > kHintBytesShown) {
-      for (Version& version : record.versions) version.value.clear();
+      for (Version& version : record.versions) version.value = {};
       bytes.clear();
       encode_record(record, {}, 0, bytes);
     }
@@ -151,6 +151,9 @@ void fill(const ReplicaGet& get, peer_wire::ReplicaGet& body) {
   body.set_inspect(get.inspect);
   body.set_with_floor(get.with_floor);
   body.set_may_skip_audit(get.may_skip_audit);
+  if (get.reads.empty()) return;
+  body.set_reads(get.reads);
+  body.set_now_ms(get.now_ms);
 }
 
 ReplicaGet from_body(const peer_wire::ReplicaGet& body, PeerIncoming& in) {
@@ -162,6 +165,8 @@ ReplicaGet from_body(const peer_wire::ReplicaGet& body, PeerIncoming& in) {
   get.inspect = body.inspect();
   get.with_floor = body.with_floor();
   get.may_skip_audit = body.may_skip_audit();
+  get.reads = in.text(body.reads(), kExcerptBytesMax, "reads");
+  get.now_ms = body.now_ms();
   return get;
 }
 
@@ -179,6 +184,7 @@ void fill(const ReplicaGetReply& reply, peer_wire::ReplicaGetReply& body) {
   body.set_unaudited(reply.unaudited);
   body.set_mark_number(reply.mark.number);
   body.set_mark_digest(reply.mark.digest);
+  if (!reply.excerpt.empty()) body.set_excerpt(reply.excerpt);
 }
 
 // An absent record that nothing was ever seen of has no bytes.
@@ -201,6 +207,7 @@ ReplicaGetReply from_body(const peer_wire::ReplicaGetReply& body, PeerIncoming& 
   reply.voted = body.voted();
   reply.unaudited = body.unaudited();
   reply.mark = {body.mark_number(), body.mark_digest()};
+  reply.excerpt = in.text(body.excerpt(), kExcerptBytesMax, "excerpt");
   if (in.peek_values().empty()) return reply;
   Result<Record> record = decode_record(in.peek_values());
   if (record.ok()) {

@@ -34,6 +34,12 @@ class KeyOrder {
     return std::nullopt;
   }
 
+  // Returns the request that would run next. The key must have a running one.
+  std::optional<Number> first_waiting(const Key& key) const {
+    const std::set<Number>& waiting = waiting_.at(key);
+    return waiting.empty() ? std::nullopt : std::optional(*waiting.begin());
+  }
+
   // Removes a request that waits.
   void give_up(const Key& key, Number number) { waiting_.at(key).erase(number); }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <future>
+#include <iterator>
+#include <span>
 #include <utility>
 
 #include "base/requests/admin_requests.h"
@@ -59,9 +61,34 @@ struct WholeKeys::ImportRun {
   WholeKey whole;
   ImportOptions options;
   Store::Callback<PutReceipt> done;
-  size_t siblings_sent = 0;
+  size_t sent = 0;                        // siblings of a string, or entries of a hash or set
   std::optional<uint64_t> revision = {};  // that the last step has left; only in a consistent bucket
   bool is_unconfirmed = false;            // Only the first step reads, so only its receipt can say that.
+
+  bool has_more() const {
+    return sent < (whole.type == ValueType::kString ? whole.siblings.size() : whole.entries.size());
+  }
+
+  std::string take_siblings() {
+    WholeKey step;
+    for (size_t bytes = 0; has_more(); ++sent) {
+      bytes += whole.siblings[sent].value.size();
+      if (bytes > kValueBytesMax) break;
+      step.siblings.push_back(std::move(whole.siblings[sent]));
+    }
+    return encode_import(step);
+  }
+
+  std::string take_entries() {
+    const std::span<ValueEntry> left = std::span(whole.entries).subspan(sent);
+    const std::span<ValueEntry> part = left.first(entries_of_first_part(left));
+    const WholeKey step{
+        .siblings = whole.siblings,
+        .type = whole.type,
+        .entries = {std::make_move_iterator(part.begin()), std::make_move_iterator(part.end())}};
+    sent += part.size();
+    return part.size() == whole.entries.size() ? encode_import(step) : encode_part_of_import(step);
+  }
 };
 
 Result<ExportPage> WholeKeys::export_page(const ExportOptions& options) {
@@ -89,20 +116,14 @@ void WholeKeys::import_key(WholeKey whole, const ImportOptions& options, Store::
   import_next(std::make_shared<ImportRun>(ImportRun{store_, std::move(whole), options, std::move(done)}));
 }
 
-// One step carries as many siblings as fit into a frame. The first step replaces, and the others add.
+// One step carries as many siblings or entries as fit. The first step replaces, and the others add.
 // In a consistent bucket every step replaces, and an empty context would demand an absent key.
 void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
-  const bool is_first = run->siblings_sent == 0;
-  std::vector<Sibling>& siblings = run->whole.siblings;
-  WholeKey step{.key = {}, .type = run->whole.type, .entries = std::move(run->whole.entries)};
-  for (size_t bytes = 0; run->siblings_sent < siblings.size(); ++run->siblings_sent) {
-    bytes += siblings[run->siblings_sent].value.size();
-    if (bytes > kValueBytesMax) break;
-    step.siblings.push_back(std::move(siblings[run->siblings_sent]));
-  }
+  const bool is_first = run->sent == 0;
   ClientPut put{.bucket = run->options.bucket,
                 .key = run->whole.key,
-                .change = EncodedImport{encode_import(step)},
+                .change = EncodedImport{run->whole.type == ValueType::kString ? run->take_siblings()
+                                                                              : run->take_entries()},
                 .w = run->options.w,
                 .durability = Durability::kSynced,
                 .primary = true,
@@ -117,11 +138,11 @@ void WholeKeys::import_next(const std::shared_ptr<ImportRun>& run) {
       if (is_first) run->is_unconfirmed = receipt->unconfirmed;
       receipt->unconfirmed = run->is_unconfirmed;
     }
-    if (reply.status.ok() && run->siblings_sent < run->whole.siblings.size()) return import_next(run);
+    if (reply.status.ok() && run->has_more()) return import_next(run);
     if (reply.status.ok() || is_first) return run->done(result_from<PutReceipt>(std::move(reply)));
-    run->done(unknown_outcome(cat("key ", display_key(run->whole.key),
-                                  " has only some of its siblings; import it again (", reply.status.message(),
-                                  ")")));
+    run->done(unknown_outcome(cat("key ", display_key(run->whole.key), " has only some of its ",
+                                  run->whole.type == ValueType::kString ? "siblings" : "entries",
+                                  "; import it again (", reply.status.message(), ")")));
   });
 }
 

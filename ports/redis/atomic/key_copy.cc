@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/requests/partial_read.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
 #include "ports/redis/key_operations.h"
@@ -47,7 +48,7 @@ Status KeyCopy::open(std::span<KeyCopy> copies, Times times, const std::function
 
 OperationResult KeyCopy::apply(const Operation& operation) {
   OperationResult result = state_->apply(operation);
-  if (operation.kind == Operation::Kind::kRead || result.fault != OperationFault::kNone) return result;
+  if (is_read(operation) || result.fault != OperationFault::kNone) return result;
   changes_.emplace_back(operation).get = false;
   change_bytes_ += sizeof(Operation) + operation.value.size();
   for (const ValueEntry& entry : operation.entries)

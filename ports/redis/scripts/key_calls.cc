@@ -143,7 +143,7 @@ const OperationResult& KeyCalls::CountedKey::read() {
 }
 
 OperationResult KeyCalls::CountedKey::apply(const Operation& operation) {
-  if (operation.kind != Operation::Kind::kRead) read_.reset();
+  if (!is_read(operation)) read_.reset();
   OperationResult result = key_.apply(operation);
   steps_ += 1 + steps_to_copy(operation.value, operation.entries, kStepsOfWrittenEntry);
   if (result.value) steps_ += steps_to_copy(result.value->bytes, result.value->entries, kStepsOfCopiedEntry);

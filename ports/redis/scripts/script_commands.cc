@@ -9,12 +9,14 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "base/requests/partial_read.h"
 #include "base/security/missing_role.h"
 #include "base/text.h"
 #include "ports/redis/command_groups.h"
 #include "ports/redis/resp_errors.h"
 #include "ports/redis/scripts/key_calls.h"
 #include "ports/redis/scripts/resp_programs.h"
+#include "storage/typed/state_reads.h"
 
 namespace ringkv {
 namespace {
@@ -27,14 +29,18 @@ class ScriptSnapshot final : public ProgramKey {
   explicit ScriptSnapshot(const RespAnswer& answer) : answer_(answer) {}
 
   OperationResult apply(const Operation& operation) override {
-    CHECK(operation.kind == Operation::Kind::kRead);
-    return *answer_.results[0];
+    CHECK(is_read(operation));
+    const OperationResult& whole = *answer_.results[0];
+    if (!is_partial_read(operation)) return whole;
+    if (!state_) state_ = state_to_read(whole.value);
+    return read_state(state_, operation);
   }
   uint64_t now_ms() const override { return answer_.now_ms; }
   bool is_in_consistent_bucket() const override { return false; }  // Only writes ask.
 
  private:
   const RespAnswer& answer_;
+  std::optional<TypedState> state_;
 };
 
 // Audits the refusal, and returns the text of its error reply.

@@ -40,7 +40,7 @@ std::vector<Sibling> siblings_by_time(std::vector<Version> versions) {
   std::sort(versions.begin(), versions.end(), [](const Version& a, const Version& b) { return beats(b, a); });
   std::vector<Sibling> siblings;
   for (Version& version : versions) {
-    Sibling sibling{std::move(version.value), version.expires_at_ms};
+    Sibling sibling{std::move(version.value).take(), version.expires_at_ms};
     const auto equal = std::find_if(siblings.begin(), siblings.end(), [&sibling](const Sibling& other) {
       return other.value == sibling.value;
     });

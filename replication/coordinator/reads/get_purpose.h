@@ -22,6 +22,8 @@ struct ForClient {
   bool is_for_watch = false;
   bool reads_own_copy = false;
   uint64_t shared_read = 0;  // the read's number in SharedGets, if several gets may wait for it
+  // If the answer needs less than the whole value, these are its reads, encoded like an update.
+  std::string reads = {};
 };
 
 // The read serves the retry of a put. The answer is the put's receipt, if the record still holds the

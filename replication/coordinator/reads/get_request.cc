@@ -11,13 +11,19 @@
 namespace ringkv {
 namespace {
 
-size_t value_bytes(const Record& record) {
-  size_t bytes = 0;
-  for (const Version& version : record.versions) bytes += version.value.size();
+size_t value_bytes(const ReplicaGetReply& reply) {
+  size_t bytes = reply.excerpt.size();
+  for (const Version& version : reply.record.versions) bytes += version.value.size();
   return bytes;
 }
 
 }  // namespace
+
+std::string GetRequest::Question::reads_for_owner() const {
+  const auto* client = as<ForClient>();
+  if (client == nullptr || client->reads.size() > kExcerptBytesMax) return {};
+  return client->reads;
+}
 
 GetRequest::GetRequest(Requester requester, Question&& question, Plan&& plan, Time started)
     : question_(std::move(question)), plan_(std::move(plan)), requester_(requester), started_(started) {
@@ -182,8 +188,8 @@ std::optional<Duration> GetRequest::on_reply(ReplicaGetReply reply, Time now) {
   owner->state = State::kAnswered;
   owner->has_record = whole;
   if (whole && (reply.with_floor || !owner->asked_floor)) owner->awaits_record = false;
-  held_bytes_ += value_bytes(reply.record);
-  held_bytes_ -= value_bytes(owner->reply.record);
+  held_bytes_ += value_bytes(reply);
+  held_bytes_ -= value_bytes(owner->reply);
   owner->reply = std::move(reply);
   if (!planted(Plant::kOverruleUnaudited)) withdraw_unaudited_floors();
   return took;
@@ -216,6 +222,7 @@ void GetRequest::fail(Owner& owner, const Status& why) {
   owner.awaits_record = false;
   if (owner.state == State::kAnswered && has_record_like(owner) && !answers_differ()) return;  // it will do
   owner.state = State::kFailed;
+  owner.has_record = false;
   failures_.add(owner.node, why.message());
   const bool is_alike = failure_code_ == StatusCode::kOk || failure_code_ == why.code();
   failure_code_ = is_alike ? why.code() : StatusCode::kUnavailable;
@@ -241,21 +248,39 @@ GetRequest::Progress GetRequest::progress(const RingView& view, Time now) {
   return answered_or_asked + candidates < plan_.read_quorum ? Progress::kImpossible : Progress::kWaits;
 }
 
+// Where answers differ, only whole records are usable. So if there is none, all excerpts are of one record.
+std::vector<const ReplicaGetReply*> GetRequest::replies_to_merge() const {
+  std::vector<const ReplicaGetReply*> replies;
+  const ReplicaGetReply* excerpt = nullptr;
+  for (const Owner& owner : owners_) {
+    if (!owner.has_record) continue;
+    if (owner.reply.excerpt.empty()) {
+      replies.push_back(&owner.reply);
+    } else {
+      excerpt = &owner.reply;
+    }
+  }
+  if (replies.empty() && excerpt != nullptr) replies.push_back(excerpt);
+  return replies;
+}
+
 void GetRequest::resolve(const RecordHasher& hasher) {
   CHECK(!resolved_);
   resolved_ = true;
-  std::vector<const ReplicaGetReply*> replies;
-  bool all_alike = true;
-  for (const Owner& owner : owners_) {
-    if (!owner.has_record || owner.state != State::kAnswered) continue;
-    all_alike = all_alike && (replies.empty() || replies.front()->hash == owner.reply.hash);
-    replies.push_back(&owner.reply);
-  }
+  const std::vector<const ReplicaGetReply*> replies = replies_to_merge();
+  const auto merged_with_hash = [&replies](const Hash128& hash) {
+    return static_cast<size_t>(std::count_if(replies.begin(), replies.end(),
+                                             [&hash](const auto* reply) { return reply->hash == hash; }));
+  };
+  const bool all_alike = replies.empty() || merged_with_hash(replies.front()->hash) == replies.size();
   record_ = merged(replies);
+  if (!replies.empty()) excerpt_ = replies.front()->excerpt;
   // Equal versions: only the contexts may tell more.
   for (const Owner& owner : owners_) {
-    const bool digest = owner.state == State::kAnswered && !owner.has_record;
-    if (digest && has_record_like(owner)) record_.context.join(owner.reply.record.context);
+    const bool lacks_values =
+        owner.state == State::kAnswered && (!owner.has_record || !owner.reply.excerpt.empty());
+    if (lacks_values && merged_with_hash(owner.reply.hash) > 0)
+      record_.context.join(owner.reply.record.context);
   }
   if (question_.conflict == Conflict::kLastWriterWins) keep_winner(record_);
   if (replies.empty()) return;
@@ -271,6 +296,7 @@ void GetRequest::begin_comparison(Time deadline) {
   resolved_ = false;
   record_ = {};
   hash_ = {};
+  excerpt_.clear();
 }
 
 Mark GetRequest::mark() const {
@@ -294,6 +320,7 @@ std::vector<NodeId> GetRequest::next_repairs(const RingView& view) {
   std::vector<NodeId> repairs;
   if (is_inspection(question_.purpose) || (record_.versions.empty() && record_.context.vector.empty()))
     return repairs;
+  if (!excerpt_.empty()) return repairs;
   uint32_t expected = 0, expected_on_other = 0;
   const auto expect = [&](const Owner& owner) {
     expected += owner.may_be_asked ? 1 : 0;

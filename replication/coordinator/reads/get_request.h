@@ -7,6 +7,9 @@
 // owner has dropped), merged, and the merge is written back: the answer is confirmed when so many owners hold
 // it that no later quorum read can go back in time.
 //
+// If the client needs less than the value, the first owner may answer with an excerpt instead of the record.
+// It counts like the record as long as all hashes agree, but it is never merged and repairs nobody.
+//
 // The owner of a large leaf first sends its floor without checking the leaf. If that floor would overrule a
 // version, it doesn't count, and the owner is asked again with the check.
 //
@@ -45,6 +48,7 @@ class GetRequest {
     Time deadline;
     bool is_consistent = false;  // The RegisterService reads the key.
     RequestScope scope = {};
+    uint64_t asked_at_ms = 0;  // An excerpt judges expiry by this time.
 
     // Returns nullptr if the read has another purpose.
     template <class Purpose>
@@ -54,6 +58,8 @@ class GetRequest {
     bool is_for_watch() const { return as<ForClient>() != nullptr && as<ForClient>()->is_for_watch; }
     bool is_hot() const { return as<ForClient>() != nullptr && as<ForClient>()->is_hot; }
     uint64_t shared_read() const { return as<ForClient>() == nullptr ? 0 : as<ForClient>()->shared_read; }
+    // Returns ReplicaGet::reads.
+    std::string reads_for_owner() const;
     bool shows(ForClient::Shows what) const {
       return as<ForClient>() != nullptr && as<ForClient>()->shows == what;
     }
@@ -124,6 +130,8 @@ class GetRequest {
   bool resolved() const { return resolved_; }
   const Record& record() const { return record_; }
   const Hash128& hash() const { return hash_; }
+  // If this is not empty, record() lacks its values (ReplicaGetReply::excerpt).
+  const std::string& excerpt() const { return excerpt_; }
   // The highest mark of an owner that holds the same versions. It is only for the client's context.
   Mark mark() const;
 
@@ -191,6 +199,7 @@ class GetRequest {
   bool agrees(const Owner& owner) const;  // with the merge
   Ask ask(Owner& owner, Time now, bool whole, bool with_floor) const;
   uint32_t usable() const;
+  std::vector<const ReplicaGetReply*> replies_to_merge() const;
   void ask_for_records(Time now, std::vector<Ask>& asks);
   void ask_for_floors(Time now, std::vector<Ask>& asks);
   void withdraw_unaudited_floors();
@@ -211,6 +220,7 @@ class GetRequest {
   bool resolved_ = false;
   Record record_;
   Hash128 hash_;
+  std::string excerpt_;
 };
 
 }  // namespace ringkv

@@ -198,6 +198,7 @@ void Gets::start(const Requester& requester, GetRequest::Question&& question, Mo
     return on_shared_read_(question.shared_read(), get_failure(question, plan.status()));
   if (!plan.ok()) return environment_.answer(requester, get_failure(question, plan.status()), outbox);
   hedges_.on_get();
+  question.asked_at_ms = milliseconds(moment.wall_now);
   advance(insert(requester, std::move(question), std::move(*plan), moment.now), moment, outbox);
 }
 
@@ -214,6 +215,8 @@ RequestNumber Gets::insert(const Requester& requester, GetRequest::Question&& qu
 void Gets::ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask,
                MessageOutbox& outbox) const {
   const GetRequest::Question& question = get.question();
+  // While the ring changes, the confirmation may have to send the record to the other list.
+  const bool takes_excerpt = !ask.digest && !ask.with_floor && get.plan().other_list.empty();
   outbox.send(ask.node, ReplicaGet{.request = request,
                                    .place = ask.node == environment_.settings.self ? question.place : Place(),
                                    .bucket = question.bucket,
@@ -222,7 +225,9 @@ void Gets::ask(const GetRequest& get, RequestNumber request, GetRequest::Ask ask
                                    .inspect = is_inspection(question.purpose),
                                    .with_floor = ask.with_floor,
                                    .deadline = question.deadline,
-                                   .may_skip_audit = ask.with_floor && !ask.needs_audit});
+                                   .may_skip_audit = ask.with_floor && !ask.needs_audit,
+                                   .reads = takes_excerpt ? question.reads_for_owner() : "",
+                                   .now_ms = question.asked_at_ms});
 }
 
 void Gets::advance(RequestNumber request, Moment moment, MessageOutbox& outbox) {

@@ -359,7 +359,7 @@ std::vector<std::string> ScanRequest::begin_gets() {
 }
 
 void ScanRequest::on_get(size_t position, Record chosen) {
-  if (!question_.values && !chosen.versions.empty()) std::string().swap(chosen.versions.front().value);
+  if (!question_.values && !chosen.versions.empty()) chosen.versions.front().value = {};
   got_.emplace(std::move(awaited_gets_.extract(position).mapped()), std::move(chosen));
 }
 

@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kWorthReadingAgain = std::chrono::milliseconds(100);
 
 size_t answered_bytes(const ClientReply& reply) {
+  if (const auto* exists = std::get_if<ExistsAnswer>(&reply.body)) return exists->read_bytes;
   const auto* result = std::get_if<GetResult>(&reply.body);
   if (result == nullptr) return 0;
   size_t bytes = result->context.bytes().size();
@@ -28,7 +29,7 @@ SharedGets::Topic SharedGets::topic_of(const GetRequest::Question& question) {
   const auto& client = std::get<ForClient>(question.purpose);
   RequestScope scope = question.scope;
   if (planted(Plant::kShareAcrossScopes)) scope = RequestScope();
-  return {question.place.identity.bytes, client.shows, client.r, scope};
+  return {question.place.identity.bytes, client.shows, client.r, scope, client.reads};
 }
 
 void SharedGets::start(const Requester& requester, GetRequest::Question&& question, Moment moment,

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -42,8 +43,9 @@ class SharedGets {
   size_t size() const { return waiters_ - (reads_.size() - ended_.size()); }
 
  private:
-  // Gets can share a read if they have the same key, purpose, r and scope.
-  using Topic = std::tuple<decltype(KeyIdentity::bytes), ForClient::Shows, uint32_t, RequestScope>;
+  // Gets can share a read if they have the same key, purpose, r, scope and reads.
+  using Topic =
+      std::tuple<decltype(KeyIdentity::bytes), ForClient::Shows, uint32_t, RequestScope, std::string>;
   struct Waiter {
     Requester requester;
     Time arrived;

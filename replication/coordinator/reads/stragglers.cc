@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/plants.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -24,6 +25,9 @@ void Stragglers::add(RequestNumber request, const GetRequest& get) {
   const Record& record = get.record();
   if (is_inspection(get.question().purpose) || (record.versions.empty() && record.context.vector.empty()))
     return;
+  bool lacks_values = !get.excerpt().empty();
+  if (planted(Plant::kRepairWithExcerpt)) lacks_values = false;
+  if (lacks_values) return;
   std::vector<NodeId> awaited = get.awaited();
   if (awaited.empty() || gets_.size() >= kGetsMax || held_bytes_ >= kHeldBytesMax) return;
   Get straggling{std::move(awaited), repair_of(get), get.record().context, get.hash()};

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Counts the instructions of four kinds of request under callgrind and compares them with the kept figures: fails when one
-takes more than 5 % more. No clock is looked at, so that a busy machine changes nothing.
+takes more than 5 % more. No clock is looked at, so that a busy machine changes nothing. It also fails if HGET on a hash of
+90,000 fields takes over 10 % more than on one of 300.
 
 Usage: check_instructions.py REQUEST_TRACE [--renew]      REQUEST_TRACE: the built program; --renew keeps what is counted
 """
@@ -38,9 +39,9 @@ def per_request(operation, running):
     return int(counted[1]) // REQUESTS
 
 
-def count(program):
+def count(program, operations):
     with tempfile.TemporaryDirectory() as folder:
-        running = {operation: start(program, operation, folder) for operation in OPERATIONS}
+        running = {operation: start(program, operation, folder) for operation in operations}
         return {operation: per_request(operation, process) for operation, process in running.items()}
 
 
@@ -56,13 +57,17 @@ def main():
     if shutil.which("valgrind") is None:
         sys.exit("check_instructions: valgrind isn't installed: tools/install-packages tests")
     file = kept_for(words[0])
-    counted = count(words[0])
+    counted = count(words[0], OPERATIONS)
     if "--renew" in sys.argv:
         file.write_text(json.dumps(counted, indent=2) + "\n")
         print(f"kept in {file}: {counted}")
         return
     kept = json.loads(file.read_text())
     within = [is_within(operation, counted[operation], kept[operation]) for operation in counted]
+    hget = count(words[0], ("small-hget", "large-hget"))
+    print(f"HGET: {hget['small-hget']} instructions on a small hash, and {hget['large-hget']} on a large one")
+    if hget["large-hget"] > 1.1 * hget["small-hget"]:
+        sys.exit("check_instructions: reading one field costs more in a large hash")
     if not all(within):
         sys.exit("check_instructions: requests cost more than they did. Look at what has grown (callgrind_annotate); if it is "
                  "wanted, run this with --renew and say in the commit what it buys.")

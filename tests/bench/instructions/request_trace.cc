@@ -1,7 +1,7 @@
 // A fixed trace of requests through three whole nodes and the client library, on the simulator's network,
 // clock and disks: for counting instructions, which no busy machine makes more (check_instructions.py).
 //
-//   request_trace put|get|redis-set|consistent-put REQUESTS
+//   request_trace put|get|redis-set|consistent-put|small-hget|large-hget REQUESTS
 //
 // Callgrind counts within trace_requests() alone. All that happens there is counted: the client, both doors,
 // the codecs, coordinator, replicas, batches, and the simulator itself, which is the same for every commit
@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,7 +39,9 @@ class RequestTrace {
     client_ = std::make_unique<SimulatedClient>(
         ring_.world(), ring_.network(),
         SimulatedClient::Settings{.name = "client", .nodes = doors, .seed = 7});
-    if (operation == "redis-set") redis_ = std::make_unique<RespCaller>(ring_, 1);
+    if (operation == "redis-set" || operation.ends_with("hget"))
+      redis_ = std::make_unique<RespCaller>(ring_, 1);
+    if (operation.ends_with("hget")) fill_hash(operation == "large-hget" ? 90'000 : 300);
     if (operation != "consistent-put") return;
     bucket_ = "consistent";
     CHECK(ring_.ask(*client_, ClientCreateBucket{{.name = bucket_, .conflict = "consistent"}}).status.ok());
@@ -46,6 +49,7 @@ class RequestTrace {
 
   // `requests` one after the other, so many under way at once; all must succeed.
   void run(bool puts, uint64_t requests) {
+    if (fields_ > 0) return get_fields(requests);
     if (redis_ != nullptr) return set_through_redis(requests);
     left_ = requests;
     ended_ = 0;
@@ -56,6 +60,22 @@ class RequestTrace {
 
  private:
   std::string any_key() { return "bench:" + std::to_string(ring_.random().below(kKeys)); }
+
+  void fill_hash(uint64_t fields) {
+    while (fields_ < fields) {
+      std::string command = "HSET hash";
+      for (int i = 0; i < 300; ++i) command += cat(" field", fields_++, " value");
+      redis_->send({command});
+    }
+    redis_->replies();
+    ring_.pass(std::chrono::seconds(5));
+  }
+
+  void get_fields(uint64_t requests) {
+    for (uint64_t sent = 0; sent < requests; ++sent)
+      CHECK(redis_->call({cat("HGET hash field", ring_.random().below(fields_))}) ==
+            RespCaller::Lines{"value"});
+  }
 
   void set_through_redis(uint64_t requests) {
     for (uint64_t sent = 0; sent < requests; sent += kUnderWay) {
@@ -94,6 +114,7 @@ class RequestTrace {
   std::unique_ptr<SimulatedClient> client_;
   std::unique_ptr<RespCaller> redis_;
   std::string bucket_;
+  uint64_t fields_ = 0;
   uint64_t left_ = 0;
   uint64_t ended_ = 0;
 };
@@ -110,9 +131,12 @@ extern "C" __attribute__((noinline)) void trace_requests(ringkv::simulation::Req
 int main(int argc, char** argv) {
   const std::string_view what = argc == 3 ? argv[1] : "";
   const uint64_t requests = argc == 3 ? std::strtoull(argv[2], nullptr, 10) : 0;
-  if ((what != "put" && what != "get" && what != "redis-set" && what != "consistent-put") || requests == 0) {
+  const std::set<std::string_view> known = {"put",        "get",       "redis-set", "consistent-put",
+                                            "small-hget", "large-hget"};
+  if (!known.contains(what) || requests == 0) {
     std::fprintf(stderr,
-                 "usage: request_trace put|get|redis-set|consistent-put REQUESTS      Example: request_trace "
+                 "usage: request_trace put|get|redis-set|consistent-put|small-hget|large-hget REQUESTS      "
+                 "Example: request_trace "
                  "put 2000\n");
     return 2;
   }

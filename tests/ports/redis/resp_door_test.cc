@@ -9,9 +9,11 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/environment/listeners.h"
 #include "base/requests/revision_context.h"
@@ -46,8 +48,11 @@ class RespDoorTest : public testing::Test, public RequestService {
     door_.answer(requester, reply);
   }
 
-  static ClientReply result(OperationResult result) {
-    return {.outcome = encode_outcome({.results = {std::move(result)}})};
+  static ClientReply result(OperationResult result) { return results({std::move(result)}); }
+  // The reply suits both an update and a get.
+  static ClientReply results(std::vector<OperationResult> all) {
+    const auto outcome = std::make_shared<const UpdateOutcome>(UpdateOutcome{std::move(all)});
+    return {.body = ExistsAnswer{.read = outcome}, .outcome = encode_outcome(*outcome)};
   }
 
   static ClientReply revision(uint64_t number) {
@@ -86,6 +91,36 @@ TEST_F(RespDoorTest, RepliesKeepTheOrderOfTheCommands) {
   answer(0, result({.number = 10}));
   answer(0, result({.number = 11}));
   EXPECT_EQ(transport_.sent(id), ":10\r\n:20\r\n:11\r\n+PONG\r\n");
+}
+
+TEST_F(RespDoorTest, WritesThatWaitForOneKeyBecomeOneUpdate) {
+  const ConnectionId id = accept();
+  send(id, "INCR a\r\nINCR a\r\nINCRBY a x\r\nINCR a\r\nGET a\r\n");
+  answer(0, result({.number = 1}));
+
+  ASSERT_EQ(asked_.size(), 1U);
+  answer(0, results({{.number = 2}, {.number = 3}}));
+  answer(0, result({.value = Value{.bytes = "3"}}));
+
+  EXPECT_EQ(transport_.sent(id),
+            ":1\r\n:2\r\n-ERR value is not an integer or out of range\r\n:3\r\n$1\r\n3\r\n");
+}
+
+TEST_F(RespDoorTest, JoinedWritesThatAreRefusedGoOneByOneAndThoseOfUnknownOutcomeDoNot) {
+  const ConnectionId id = accept();
+  send(id, "INCR a\r\nINCR a\r\nDEL a\r\n");
+  answer(0, result({.number = 1}));
+  answer(0, {.status = unavailable("full")});
+  answer(0, {.status = unavailable("full")});
+  answer(0, result({.number = 1}));
+  EXPECT_EQ(transport_.sent(id), ":1\r\n-UNAVAILABLE full\r\n:1\r\n");
+
+  const ConnectionId other = accept();
+  send(other, "INCR a\r\nINCR a\r\nINCR a\r\n");
+  answer(0, result({.number = 1}));
+  answer(0, {.status = unknown_outcome("lost")});
+  EXPECT_TRUE(asked_.empty());
+  EXPECT_EQ(transport_.sent(other), ":1\r\n-UNKNOWN lost\r\n-UNKNOWN lost\r\n");
 }
 
 TEST_F(RespDoorTest, AFailureIsUnknownOnlyIfSomeKeyMayHaveBeenWritten) {

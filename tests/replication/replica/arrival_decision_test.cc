@@ -18,7 +18,7 @@ RecordHead head(const Record& record) { return head_of(record, {}, 0); }
 
 RecordOutline outline(const Record& record) {
   RecordOutline outline{head(record), record.versions};
-  for (Version& version : outline.versions) version.value.clear();
+  for (Version& version : outline.versions) version.value = {};
   return outline;
 }
 

@@ -37,8 +37,8 @@ class RunReads : public testing::Test {
     return read_.read(engine_);
   }
   std::string found(size_t index) const {
-    const std::string* record = read_.record_at(index);
-    return record == nullptr ? "unread" : record->substr(0, 6);
+    const StoredRecord* record = read_.record_at(index);
+    return record == nullptr ? "unread" : std::string(record->bytes().substr(0, 6));
   }
 
   MemoryDisk disk_;

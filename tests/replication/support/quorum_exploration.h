@@ -382,7 +382,7 @@ class QuorumExploration {
                            has_gone(other) ||
                            is_superseded_in(floors_.with_erased(record.context, key), other);
       EXPECT_TRUE(allowed) << "I3: " << payload_of(operation.put.change) << " replaces "
-                           << event.version.value << ", which its writer has not seen";
+                           << event.version.value.view() << ", which its writer has not seen";
       superseders_[other].insert(dot);
     }
     stamped_[dot] = {version->operation.sequence, key, *version};
@@ -424,7 +424,7 @@ class QuorumExploration {
     for (const auto& [dot, event] : stamped_) {
       if (event.key != key || !record.context.covers(dot) || holds(record, dot)) continue;
       EXPECT_TRUE(has_gone(dot) || is_superseded_in(known, dot))
-          << "I3: " << event.version.value << " is dropped by nobody";
+          << "I3: " << event.version.value.view() << " is dropped by nobody";
     }
   }
 

@@ -52,13 +52,6 @@ TEST(RecordCache, ShowsTheLastRecordOfAKeyOrNone) {
   }
 }
 
-TEST(RecordCache, TakesLargeRecordsWhereItHasRoomForMany) {
-  RecordCache large(16 << 20), small(1 << 20);
-  for (RecordCache* cache : {&large, &small}) cache->insert(key(1), std::string(100'000, 'r'));
-  EXPECT_TRUE(large.find(key(1)));
-  EXPECT_FALSE(small.find(key(1)));
-}
-
 TEST(RecordCache, TellsKeysApartByTheirLastBit) {
   RecordCache cache(1 << 16);
   KeyIdentity other = key(1);
@@ -78,9 +71,9 @@ class CachedRecord : public ::testing::Test, protected StoreFixture {
   }
 
   std::string value() {
-    std::string bytes;
-    const Lookup found = *store->read_cached(place("k"), bytes);
-    return found == Lookup::kFound ? decode_record(bytes)->versions.at(0).value : "nothing";
+    StoredRecord stored;
+    const Lookup found = *store->read_cached(place("k"), stored);
+    return found == Lookup::kFound ? std::string(stored.decode()->versions.at(0).value) : "nothing";
   }
 };
 
@@ -131,7 +124,8 @@ class ColdRecord : public CachedRecord {
     std::string bytes;
     EXPECT_TRUE(engine->get(Family::kData, place("k").storage_key, bytes).ok());
     return [this, bytes, wanted, committed = store->last_committed()] {
-      store->remember(place("k"), bytes, wanted, committed);
+      StoredRecord stored(bytes);
+      store->remember(place("k"), stored, wanted, committed);
     };
   }
   std::string value_in_memory() {
@@ -193,11 +187,11 @@ TEST_F(ColdRecord, IsNotKeptAfterItsPartitionHasGone) {
 }
 
 TEST_F(ColdRecord, AfterManyLooksInVainFewAreTakenUntilTheyPayAgain) {
-  std::string bytes;
+  StoredRecord stored;
   const auto answered_of = [&](int reads) {
     int answered = 0;
     for (int i = 0; i < reads; ++i)
-      answered += *store->read_cached(place("absent"), bytes) == Lookup::kAbsent;
+      answered += *store->read_cached(place("absent"), stored) == Lookup::kAbsent;
     return answered;
   };
   disk.set_blocking_share(1, 1);

@@ -178,7 +178,7 @@ TEST(RecordCodec, ReadsTheOutlineWithoutTheValuesAndSeesThatTheyAreThere) {
     const Result<RecordOutline> outline = decode_record_outline(bytes);
     ASSERT_TRUE(outline.ok()) << seed;
     EXPECT_EQ(outline->head, *decode_record_head(bytes)) << seed;
-    for (Version& version : record.versions) version.value.clear();
+    for (Version& version : record.versions) version.value = {};
     EXPECT_EQ(outline->versions, record.versions) << seed;
     EXPECT_FALSE(decode_record_outline(bytes + "x").ok()) << seed;
     EXPECT_FALSE(decode_record_outline(bytes.substr(0, bytes.size() - 1)).ok()) << seed;
@@ -343,7 +343,7 @@ TEST(RecordLimits, AreWhatDecodingAccepts) {
   Record record{context({{kA, kRecordVersionsMax}}), {}};
   for (uint64_t i = 1; i <= kRecordVersionsMax; ++i) record.versions.push_back(value({kA, i}, ""));
   for (uint64_t i = 1; i < kContextActorsMax; ++i) record.context.vector.raise(actor(2, i), 1);
-  record.versions[0].value.assign(kValueBytesMax, 'v');
+  record.versions[0].value = std::string(kValueBytesMax, 'v');
   EXPECT_TRUE(within_limits(record));
   EXPECT_TRUE(decode_record(encoded(record)).ok());
 
@@ -358,7 +358,7 @@ TEST(RecordLimits, AreWhatDecodingAccepts) {
   EXPECT_FALSE(decode_record(encoded(too_many_actors)).ok());
 
   Record too_large = record;
-  too_large.versions[0].value.push_back('v');
+  too_large.versions[0].value.append("v");
   EXPECT_FALSE(within_limits(too_large));
   EXPECT_FALSE(decode_record(encoded(too_large)).ok());
 }

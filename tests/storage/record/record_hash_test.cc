@@ -69,9 +69,9 @@ TEST(RecordHash, DiffersWithEachFieldThatItCovers) {
       [](Record& record) { record.versions[0].time ^= 1; },
       [](Record& record) { record.versions[0].expires_at_ms = 1; },
       [](Record& record) { record.versions[0].value = "fjrst"; },
-      [](Record& record) { record.versions[0].value += '\0'; },
+      [](Record& record) { record.versions[0].value.append(std::string(1, '\0')); },
       [](Record& record) { record.versions.pop_back(); },
-      [](Record& record) { record.versions[0].value.swap(record.versions[1].value); },
+      [](Record& record) { std::swap(record.versions[0].value, record.versions[1].value); },
   };
   for (size_t i = 0; i < changes.size(); ++i) {
     Record changed = sample_record();

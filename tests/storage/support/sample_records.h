@@ -48,7 +48,7 @@ inline Record record_of(Version version, std::vector<Dot> seen = {}) {
 
 inline std::vector<std::string> values_of(const Record& record) {
   std::vector<std::string> values;
-  for (const Version& version : record.versions) values.push_back(version.value);
+  for (const Version& version : record.versions) values.emplace_back(version.value);
   return values;
 }
 

@@ -374,7 +374,9 @@ TEST(RecordFormat2, FormatOneHasNoTypedVersionsAndACutStateIsRefused) {
 
   for (const Version& version : record.versions) {
     for (size_t size = 0; size < version.value.size(); ++size)
-      EXPECT_EQ(decode_state(type_of(version.kind), version.value.substr(0, size)).status().code(),
+      EXPECT_EQ(decode_state(type_of(version.kind), std::string(version.value.view().substr(0, size)))
+                    .status()
+                    .code(),
                 StatusCode::kCorruption);
   }
 }
@@ -383,12 +385,13 @@ TEST(TypedJoin, AnAddThatOnlyAnUnknownMarkCoversStaysOnce) {
   const Add add{{{{1}, {1}}, 1}};
   Record record;
   for (const uint64_t writer : {2, 3}) {
-    TypedState state{.type = ValueType::kSet, .entries = {{"m", {add}}}};
+    TypedState state{.type = ValueType::kSet};
+    state.entries.replace("m", {add});
     state.seen.raise({NodeId(), Boot{7}}, 1);
     record.versions.push_back({{{{writer}, {writer}}, 1}, VersionKind::kSet, writer, 0, encode_state(state)});
   }
   const TypedState joined = **joined_state(record, kTypedNowMs);
-  EXPECT_EQ(joined.entries.at("m"), std::vector<Add>{add});
+  EXPECT_EQ(joined.entries.find("m"), std::vector<Add>{add});
   EXPECT_EQ(decode_state(ValueType::kSet, encode_state(joined)).status(), Status());
 }
 

@@ -216,7 +216,7 @@ TEST(PeerCodecRounds, AnInspectionBringsHintsAndWhatBlocks) {
 // Siblings of 16 MiB, kept for several: people get to see that they are there.
 TEST(PeerCodecRounds, LargeHintsAreInspectedWithoutTheirValues) {
   Record large = sample_record();
-  large.versions[0].value.assign(kValueBytesMax, 'v');
+  large.versions[0].value = std::string(kValueBytesMax, 'v');
   ReplicaGetReply reply{6, {7}, {}, false, {}, {}};
   reply.hints = {{{8}, sample_record()}};
   for (uint64_t node = 9; node < 29; ++node) reply.hints.push_back({{node}, large});

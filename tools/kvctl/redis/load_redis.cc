@@ -180,7 +180,6 @@ class RedisLoad {
       report_.refuse(name, fit.message());
       return {};
     }
-    report_.warn_if_large(key.entry);
     if (stored_.take_match(key.entry)) {
       ++report_.counts.unchanged;
       return {};

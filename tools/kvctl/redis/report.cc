@@ -13,12 +13,6 @@ namespace {
 constexpr size_t kKeysOnScreen = 10;
 constexpr size_t kTypesMax = 100;
 
-uint64_t entries_bytes(const LoadEntry& entry) {
-  uint64_t bytes = 0;
-  for (const ValueEntry& one : entry.entries) bytes += one.name.size() + one.value.size();
-  return bytes;
-}
-
 }  // namespace
 
 RedisReport::RedisReport(const LoadRedisVerb& verb) : verb_(verb) {
@@ -47,11 +41,6 @@ void RedisReport::refuse(const std::string& key, const std::string& why) {
   if (rejected_.is_open()) rejected_ << escaped(key) << '\t' << why << '\n';
   if (!verb_.dry_run) return say("key " + display_key(key) + " was not imported: " + why);
   if (first_refused_.size() < kKeysOnScreen) first_refused_.push_back(display_key(key) + ": " + why);
-}
-
-void RedisReport::warn_if_large(const LoadEntry& entry) {
-  if (entry.entries.size() <= kValueEntriesMax && entries_bytes(entry) <= kValueEntriesBytesMax) return;
-  if (large_++ == 0) first_large_ = display_key(entry.key);
 }
 
 void RedisReport::say(const std::string& message) {
@@ -83,11 +72,6 @@ void RedisReport::print_assessment(const CommandUsage& usage) {
 }
 
 void RedisReport::print_summary(bool is_complete) {
-  if (large_ > 0) {
-    say("warning: a hash or set can't grow beyond " + std::to_string(kValueEntriesMax) + " entries or " +
-        human_bytes(kValueEntriesBytesMax) + "; the source has " + counted(large_, "larger key") +
-        ", such as " + first_large_);
-  }
   const auto also = [](uint64_t count, const std::string& what) {
     return count == 0 ? "" : ", " + std::to_string(count) + ' ' + what;
   };

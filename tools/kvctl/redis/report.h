@@ -33,7 +33,6 @@ class RedisReport {
 
   void count(const RedisKey& key);
   void refuse(const std::string& key, const std::string& why);
-  void warn_if_large(const LoadEntry& entry);
   void say(const std::string& message);
   void print_assessment(const CommandUsage& usage);
   void print_summary(bool is_complete);
@@ -46,8 +45,6 @@ class RedisReport {
   std::ofstream rejected_;
   std::map<std::string, uint64_t> types_;
   std::vector<std::string> first_refused_;
-  uint64_t large_ = 0;
-  std::string first_large_;
 };
 
 }  // namespace ringkv::tools

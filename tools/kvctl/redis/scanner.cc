@@ -30,8 +30,8 @@ struct ReadableType {
 
 constexpr std::array<ReadableType, 3> kReadableTypes = {{
     {"string", ValueType::kString, "STRLEN", "GET", kValueBytesMax, "bytes"},
-    {"hash", ValueType::kHash, "HLEN", "HGETALL", kImportEntriesMax, "fields"},
-    {"set", ValueType::kSet, "SCARD", "SMEMBERS", kImportEntriesMax, "members"},
+    {"hash", ValueType::kHash, "HLEN", "HGETALL", kValueEntriesMax, "fields"},
+    {"set", ValueType::kSet, "SCARD", "SMEMBERS", kValueEntriesMax, "members"},
 }};
 
 auto type_of(const RedisKey& key) {
@@ -51,7 +51,7 @@ Status read_again(RedisKey& key) {
 }
 
 Status refuse_as_too_large(RedisKey& key) {
-  return set_aside(key, State::kUnfit, "it is larger than " + human_bytes(kImportEntriesBytesMax));
+  return set_aside(key, State::kUnfit, "it is larger than " + human_bytes(kValueEntriesBytesMax));
 }
 
 // Returns false if the reply doesn't fit the entry's type.
@@ -205,6 +205,7 @@ Status RedisScanner::read_values(Keys keys) {
       return set_aside(key, State::kGone);
     if (value.kind == Kind::kDropped && keys.size() == 1) return refuse_as_too_large(key);
     if (!move_value(value, key.entry)) return note_failure(key, type_of(key)->value_command, value);
+    if (entries_bytes(key.entry) > kValueEntriesBytesMax) return refuse_as_too_large(key);
     if (ttl.number > kLoadTtlMax.count())
       return set_aside(key, State::kUnfit, "its ttl is longer than 100 years");
     key.entry.expires_at_ms = {ttl.number < 0 ? 0 : now_ms + static_cast<uint64_t>(ttl.number)};

@@ -40,7 +40,7 @@ class Ancestors {
       values_.clear();
     }
     may_be_absent_ = may_be_absent_ || version.expires_at_ms != 0 || is_deletion(version);
-    values_.insert(version.value);
+    values_.emplace(version.value);
   }
 
   // A revision is the ballot that has first proposed it.
@@ -67,7 +67,7 @@ bool may_descend(const ProposalLedger::Proposal& proposal, const RegisterCall* p
   if (proposal.replaced != 0) return ancestors.has_revision(proposal.replaced);
   if (is_deletion(version)) return static_cast<bool>(version.operation) || ancestors.may_be_absent();
   if (put == nullptr) {
-    const int64_t before = std::strtoll(version.value.c_str(), nullptr, 10) - 1;
+    const int64_t before = std::strtoll(std::string(version.value).c_str(), nullptr, 10) - 1;
     return before == 0 ? ancestors.may_be_absent() : ancestors.has_value(cat(before));
   }
   if (!put->if_revision) return true;
@@ -113,7 +113,7 @@ std::optional<std::string> ProposalLedger::check(const std::vector<RegisterCall>
     if (proposal.first_seen > judged_until) continue;
     const Version& version = proposal.version;
     const bool is_chosen = proposal.chosen < judged_until;
-    const auto found = puts.find(version.value);
+    const auto found = puts.find(std::string(version.value));
     const RegisterCall* put = found == puts.end() ? nullptr : found->second;
     // A put may lose a round, and then find its condition false.
     if (put != nullptr && (put->outcome == RegisterCall::Outcome::kFailed ||

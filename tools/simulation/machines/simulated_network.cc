@@ -306,7 +306,10 @@ void SimulatedNetwork::intercept(const EndPointer& from) {
   from->output.resize(from->output_before_turn);
   for (std::string_view rest = written; !rest.empty();) {
     const auto frame = read_frame(rest, kFrameBytesMax);
-    CHECK(frame.ok() && frame->has_value());
+    if (!frame.ok() || !frame->has_value()) {  // The connection has another protocol.
+      from->output += rest;
+      return;
+    }
     const std::string_view bytes = rest.substr(0, (*frame)->bytes);
     rest.remove_prefix(bytes.size());
     const auto release = [this, from, bytes = std::string(bytes)] {
