@@ -18,6 +18,10 @@ namespace ringkv {
 enum class Family : uint8_t { kData, kDigests, kHints, kMeta, kIndexes };
 inline constexpr int kFamilies = 5;
 
+// Keys have at most 16 bytes of ids and tokens before a bucket's name, which is ASCII. An index entry begins
+// with a byte below 0x80.
+inline std::string above_all_keys() { return std::string(32, '\xff'); }
+
 // Writes that become visible and durable together or not at all.
 class Batch {
  public:
@@ -35,12 +39,18 @@ class Batch {
 class Cursor {
  public:
   virtual ~Cursor() = default;
+  // It may read a large value from the disk. If that fails, it returns false.
   virtual bool valid() const = 0;
+  // Returns the key without reading a large value, or nothing if the walk has ended or failed. The caller may
+  // then move on, but must ask valid() before it uses the value. The view lasts until either happens.
+  virtual std::optional<std::string_view> peek() const {
+    return valid() ? std::optional(key()) : std::nullopt;
+  }
   virtual std::string_view key() const = 0;    // until it is moved
   virtual std::string_view value() const = 0;  // until it is moved
   virtual void next() = 0;
-  // On to the first entry whose key isn't below `from`, which lies above key(). While valid(), and
-  // only on a cursor that walks forward.
+  // On to the first entry whose key isn't below `from`, which lies above key(). Only on a cursor that
+  // walks forward, and stands at a key.
   virtual void skip_to(std::string_view from) = 0;
   virtual Status status() const = 0;  // why valid() became false: ok at the end of the range
   // Counts the marks of erased keys that the cursor has stepped over. Only a compaction removes them.
@@ -108,7 +118,8 @@ class Engine {
   virtual Status flush() = 0;
 
   // What was erased in [lower, upper) gives its disk back. Takes as long as rewriting the range; any thread
-  // but the loop's.
+  // but the loop's. Large values of all ranges share files. They are rewritten if the range is the whole
+  // family, or if that frees a tenth of it.
   virtual Status reclaim(Family family, std::string_view lower, std::string_view upper) = 0;
   // The engine is to be closed: what is reclaimed ends soon, with UNAVAILABLE, and so does whatever would be
   // begun. Any thread.
@@ -131,8 +142,8 @@ class Engine {
 struct OpenedEngine {
   std::unique_ptr<Engine> engine;
   std::string log_damage;
-  // Table files that couldn't be read were set aside; what they held may be lost, and of their keys older
-  // values may be back. Told again by every open until Family::kMeta has no kLostRangesKey
+  // Table files or large values that couldn't be read were set aside; what they held may be lost, and of
+  // their keys older values may be back. Told again by every open until Family::kMeta has no kLostRangesKey
   // (storage/engine/lost_ranges.h) any more. Never of Family::kMeta itself, without which there is no node:
   // then opening fails.
   struct LostRange {
@@ -149,7 +160,7 @@ struct OpenedEngine {
 
 enum class OpenMode : uint8_t {
   kPlain,
-  // A file was found damaged: all table files are checked first, and those that can't be read are set aside.
+  // A file was found damaged: all files are checked first, and what can't be read is set aside.
   kSetDamagedAside,
 };
 

@@ -5,6 +5,9 @@
 // can't be opened or its first block read, and goes on without that level (facebook/rocksdb#11782). The fault
 // lies in its handling of range tombstones. So this one ignores them; and once it has come near one, it looks
 // each key up to see whether it is still there. With version 9 or later it is the usual iterator.
+//
+// The cursor moves without reading blob files (rocksdb_blob_gate.h). At a large value the iterator therefore
+// stops with an error, and valid() seeks to the same key again to read the value.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -12,6 +15,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "storage/engine/engine.h"
@@ -45,32 +49,48 @@ class RocksdbCursor final : public Cursor {
 
   RocksdbCursor(const Source& source, const Walk& walk);
 
-  bool valid() const override { return looked_up_.ok() && iterator_->Valid(); }
-  std::string_view key() const override { return iterator_->key().ToStringView(); }
-  std::string_view value() const override { return iterator_->value().ToStringView(); }
+  bool valid() const override { return looked_up_.ok() && loaded().Valid(); }
+  std::optional<std::string_view> peek() const override;
+  std::string_view key() const override {
+    return unread_key_ ? *unread_key_ : iterator_->key().ToStringView();
+  }
+  std::string_view value() const override { return loaded().value().ToStringView(); }
   void next() override;
+  // It also goes on behind a large value that could not be read.
   void skip_to(std::string_view from) override;
   Status status() const override;
   uint64_t erasures_passed() const override;
 
+  // Returns the path of the blob file that valid() would read, or "" if it would read none.
+  std::string file_of_unread_value() const;
+
  private:
   rocksdb::ReadOptions read_options();
+  void open_iterator(bool has_upper);
   void step();
+  void note_unread_key();
   void pass_erased();
+  void read_value() const;
+  const rocksdb::Iterator& loaded() const {
+    if (unread_key_) read_value();
+    return *iterator_;
+  }
 
   const Source source_;
   const bool reverse_;
   const bool reads_ahead_;
+  const Caching caching_;
   const std::string lower_;  // only in reverse
   const rocksdb::Slice lower_slice_;
-  const std::string upper_;
-  const rocksdb::Slice upper_slice_;
+  std::string upper_;
+  rocksdb::Slice upper_slice_;
   rocksdb::ManagedSnapshot own_snapshot_;
   const rocksdb::Snapshot* const snapshot_;
   bool near_erasures_;  // judged after the snapshot was taken, and before the iterator is made
   const uint64_t erasures_passed_before_;  // by this thread
   std::unique_ptr<rocksdb::Iterator> iterator_;
-  rocksdb::Status looked_up_;  // the last key
+  rocksdb::Status looked_up_;                      // the last key
+  mutable std::optional<std::string> unread_key_;  // while the iterator has stopped at a large value
 };
 
 }  // namespace ringkv

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/rocksdb/rocksdb_blob_gate.h"
 #include "storage/rocksdb/rocksdb_file_mark.h"
 #include "storage/rocksdb/rocksdb_read_ahead.h"
 #include "util/store_user.h"
@@ -176,7 +177,8 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
     // A compaction would allocate the size of its input, even if most of that is deleted data. On a nearly
     // full disk, that takes the last free space from the write-ahead log.
     rocksdb::FileOptions guarded = options;
-    if (path.extension() == ".sst") guarded.allow_fallocate = false;
+    const bool holds_data = path.extension() == ".sst" || path.extension() == ".blob";
+    if (holds_data) guarded.allow_fallocate = false;
     IOStatus status = check_directory();
     if (status.ok()) status = target()->NewWritableFile(name, guarded, file, context);
     if (status.ok()) give_to_store_user(path);
@@ -184,8 +186,7 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
       *file = std::make_unique<BestEffortFile>(status.ok() ? std::move(*file) : nullptr);
       return {};
     }
-    if (status.ok() && path.extension() == ".sst")
-      *file = std::make_unique<CountedTableFile>(std::move(*file), *activity_);
+    if (status.ok() && holds_data) *file = std::make_unique<CountedTableFile>(std::move(*file), *activity_);
     // While it opens the database, RocksDB handles the error.
     if (path.extension() != ".log" || (!status.ok() && logs_.is_empty())) return status;
     if (!status.ok()) {
@@ -224,7 +225,7 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
 
 std::shared_ptr<rocksdb::Env> guard_writes(rocksdb::Env& env, const std::string& directory,
                                            std::shared_ptr<FileActivity> activity) {
-  const auto files = read_ahead_for_walks(env.GetFileSystem(), activity->table_reads);
+  const auto files = gate_blob_reads(read_ahead_for_walks(env.GetFileSystem(), activity->table_reads));
   return rocksdb::NewCompositeEnv(std::make_shared<WriteGuard>(files, directory, std::move(activity)));
 }
 

@@ -14,8 +14,8 @@
 // file is created, renamed or deleted once the name of the directory leads elsewhere.
 //
 // The guard also limits the space that a write-ahead log allocates in advance. RocksDB would take a whole
-// memtable's size for each new log, just when a flush needs the disk reserve. Table files allocate nothing in
-// advance. With RocksDB 7, no OPTIONS file is written.
+// memtable's size for each new log, just when a flush needs the disk reserve. Table and blob files allocate
+// nothing in advance. With RocksDB 7, no OPTIONS file is written.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -34,8 +34,8 @@ struct FileActivity {
   std::atomic<uint64_t> table_reads = 0;   // as in EngineLoad
 };
 
-// Returns an environment for one opening of one database. It uses the file system of `env`, and also reads
-// ahead for walks (rocksdb_read_ahead.h).
+// Returns an environment for one opening of one database. It uses the file system of `env`, reads ahead for
+// walks (rocksdb_read_ahead.h), and refuses reads of blob files on request (rocksdb_blob_gate.h).
 std::shared_ptr<rocksdb::Env> guard_writes(
     rocksdb::Env& env, const std::string& directory = "",
     std::shared_ptr<FileActivity> activity = std::make_shared<FileActivity>());
