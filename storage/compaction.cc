@@ -7,7 +7,7 @@ namespace ringkv {
 
 uint64_t stored_bytes(const Engine& engine) {
   std::map<std::string, uint64_t> figures = engine.statistics();
-  return figures["table_bytes"] + figures["memtable_bytes"];
+  return figures["table_bytes"] + figures["blob_bytes"] + figures["memtable_bytes"];
 }
 
 Result<CompactReport> compact_store(Engine& engine) {

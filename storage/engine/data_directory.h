@@ -10,7 +10,7 @@
 //     SOCKET    where those reach the node (runtime/local_socket.h)
 //     tls/      keys and certificates; beside it join.token and audit.log (docs/security.md)
 //     db/       RocksDB
-//     damaged/  the originals of damaged table files and logs of db/
+//     damaged/  the originals of damaged table files, blob files and logs of db/
 //     log/      for --log-file
 //
 #pragma once

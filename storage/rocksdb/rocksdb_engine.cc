@@ -14,6 +14,8 @@
 #include "storage/engine/lost_ranges.h"
 #include "storage/engine/pinned_engine.h"
 #include "storage/rocksdb/rocksdb_bad_sector.h"
+#include "storage/rocksdb/rocksdb_blob_damage.h"
+#include "storage/rocksdb/rocksdb_blob_rewrite.h"
 #include "storage/rocksdb/rocksdb_cursor.h"
 #include "storage/rocksdb/rocksdb_failed_open.h"
 #include "storage/rocksdb/rocksdb_file_mark.h"
@@ -23,6 +25,8 @@
 #include "storage/rocksdb/rocksdb_newer_tables.h"
 #include "storage/rocksdb/rocksdb_open.h"
 #include "storage/rocksdb/rocksdb_set_aside.h"
+#include "storage/rocksdb/rocksdb_sizes.h"
+#include "storage/rocksdb/rocksdb_stray_blobs.h"
 #include "storage/rocksdb/rocksdb_threads.h"
 #include "storage/rocksdb/rocksdb_tuning.h"
 #include "storage/rocksdb/rocksdb_versions.h"
@@ -90,6 +94,7 @@ class RocksdbEngine final : public Engine {
                 const RocksdbTuning& tuning, std::shared_ptr<FileActivity> activity)
       : path_(options.path),
         is_in_memory_(options.memory_env != nullptr),
+        disk_reserve_bytes_(options.disk_reserve_bytes),
         env_(std::move(env)),
         block_cache_(tuning.block_cache),
         backlog_(tuning.backlog),
@@ -168,12 +173,16 @@ class RocksdbEngine final : public Engine {
   // Range tombstones in memory would be merged into nothing.
   Status reclaim(Family family, std::string_view lower, std::string_view upper) override {
     rocksdb::Status status = flush_all();
+    BlobRewrite blobs(*open_.database, handle(family));
     rocksdb::CompactRangeOptions options;
     options.canceled = &reclaiming_stopped_;
     options.exclusive_manual_compaction = false;
     options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
     const rocksdb::Slice first = slice(lower), end = slice(upper);
     if (status.ok()) status = open_.database->CompactRange(options, handle(family), &first, &end);
+    const bool is_whole_family = lower.empty() && upper >= above_all_keys();
+    if (status.ok() && (is_whole_family || blobs.is_worthwhile()))
+      status = blobs.run(options, [this] { return blob_round_bytes(space(), disk_reserve_bytes_); });
     if (status.IsIncomplete()) return unavailable("the compaction was stopped, because the store is closing");
     return status.ok() ? Status() : rocksdb_failure("compacting", path_, status);
   }
@@ -197,6 +206,8 @@ class RocksdbEngine final : public Engine {
     static const std::pair<const char*, const std::string&> kSums[] = {
         {"memtable_bytes", Properties::kCurSizeAllMemTables},
         {"table_bytes", Properties::kLiveSstFilesSize},
+        {"blob_bytes", Properties::kLiveBlobFileSize},
+        {"blob_garbage_bytes", Properties::kLiveBlobFileGarbageSize},
         {"flush_pending", Properties::kMemTableFlushPending},
         {"compaction_pending", Properties::kCompactionPending},
         {"compaction_pending_bytes", Properties::kEstimatePendingCompactionBytes}};
@@ -308,9 +319,10 @@ class RocksdbEngine final : public Engine {
   std::filesystem::space_info memory_space() const {
     static const auto capacity =
         static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES) / 2 * ::sysconf(_SC_PAGESIZE));
-    uint64_t used = 0;
-    open_.database->GetAggregatedIntProperty(rocksdb::DB::Properties::kTotalSstFilesSize, &used);
-    const uint64_t left = capacity - std::min(capacity, used);
+    uint64_t tables = 0, blobs = 0;
+    open_.database->GetAggregatedIntProperty(rocksdb::DB::Properties::kTotalSstFilesSize, &tables);
+    open_.database->GetAggregatedIntProperty(rocksdb::DB::Properties::kTotalBlobFileSize, &blobs);
+    const uint64_t left = capacity - std::min(capacity, tables + blobs);
     return {.capacity = capacity, .free = left, .available = left};
   }
 
@@ -324,6 +336,7 @@ class RocksdbEngine final : public Engine {
   const std::filesystem::path path_;
   const FileMark directory_{path_};
   const bool is_in_memory_;
+  const uint64_t disk_reserve_bytes_;
   const std::shared_ptr<rocksdb::Env> env_;  // must outlive the database
   const std::shared_ptr<rocksdb::Cache> block_cache_;
   const std::shared_ptr<BacklogListener> backlog_;
@@ -358,7 +371,7 @@ Status check_presence(const RocksdbOptions& options) {
   for (std::filesystem::directory_iterator entry(options.path, error), end; entry != end;
        entry.increment(error)) {
     const std::string extension = entry->path().extension().string();
-    remains = remains || extension == ".sst" || extension == ".log";
+    remains = remains || extension == ".sst" || extension == ".blob" || extension == ".log";
   }
   if (error && error != std::errc::no_such_file_or_directory)
     return unavailable(cat("listing ", options.path.string(), ": ", error.message()));
@@ -403,6 +416,7 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
   SetAside set_aside(env, options.path, tuning);
   const Result<LostRanges> found = set_aside.run(mode);
   if (!found.ok()) return found.status();
+  StrayBlobFiles stray_blobs(env, options.path);
   OpenDatabase open;
   // The strictest mode refuses torn tails too, so that nothing RocksDB would tolerate goes by unseen.
   rocksdb::Status status =
@@ -415,6 +429,9 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
     return rocksdb_failure("opening", options.path, judge_io_error(env, options.path, status));
   const Result<std::string> lost_by_log = lost_log.damage_of(*open.database);
   if (!lost_by_log.ok()) return lost_by_log.status();
+  rocksdb::DB& database = *open.database;
+  rocksdb::ColumnFamilyHandle* records = open.handles[position_of_family(Family::kData)];
+  stray_blobs.remove(database, records);
   auto engine = std::make_unique<RocksdbEngine>(options, guarded_env, std::move(open), tuning, activity);
   std::string damage = logs.on_opened();
   if (!lost_by_log->empty()) damage = *lost_by_log;
@@ -424,9 +441,14 @@ Result<OpenedEngine> open_rocksdb_on(rocksdb::Env& env, const RocksdbOptions& op
   }
   if (Status remembered = remember_lost_log(*engine, *lost_by_log); !remembered.ok()) return remembered;
   if (Status forgotten = lost_log.on_remembered(); !forgotten.ok()) return forgotten;
-  Result<LostRanges> lost = remember_lost_ranges(*engine, *found);
+  BlobDamage blob_damage(env, database, records);
+  Result<LostRanges> lost = blob_damage.find(mode);
+  if (!lost.ok()) return lost.status();
+  lost->insert(lost->begin(), found->begin(), found->end());
+  lost = remember_lost_ranges(*engine, *lost);
   if (!lost.ok()) return lost.status();
   if (Status remembered = set_aside.on_remembered(); !remembered.ok()) return remembered;
+  if (Status removed = blob_damage.remove(*engine); !removed.ok()) return removed;
   return OpenedEngine{std::move(engine), std::move(damage), *std::move(lost)};
 }
 

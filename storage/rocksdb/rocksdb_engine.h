@@ -19,6 +19,7 @@ struct RocksdbOptions {
   bool may_create = true;                // false: there must be one, else CORRUPTION
   // If this is set, the database lives there and not on disk. Its "disk" is half of the machine's memory.
   std::shared_ptr<rocksdb::Env> memory_env = {};
+  uint64_t disk_reserve_bytes = 0;  // as in Options
 };
 
 std::shared_ptr<rocksdb::Env> new_rocksdb_memory_env();
@@ -33,7 +34,8 @@ uint64_t rocksdb_write_buffer_bytes(uint64_t memory_bytes);
 // OUT_OF_SPACE, or UNAVAILABLE. Blocks; any thread.
 //
 // With kSetDamagedAside it first reads every table file, and moves those that are damaged or gone out of the
-// database, to damaged/ beside it; everything else stays (storage/rocksdb/rocksdb_set_aside.h).
+// database, to damaged/ beside it; everything else stays (storage/rocksdb/rocksdb_set_aside.h). It then reads
+// every large value, and erases the keys of those that are damaged or gone (rocksdb_blob_damage.h).
 Result<OpenedEngine> open_rocksdb(const RocksdbOptions& options, OpenMode mode = OpenMode::kPlain);
 
 }  // namespace ringkv

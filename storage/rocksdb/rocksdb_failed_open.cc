@@ -13,7 +13,8 @@ void FailedOpenCleanup::remove_new_files() const {
   if (!before_ || !after) return;
   if (after->manifest != before_->manifest || after->manifest_bytes != before_->manifest_bytes) return;
   for (const std::string& name : after->files) {
-    const bool is_part = name.ends_with(".sst") || name.ends_with(".log") || name.starts_with("MANIFEST-");
+    const bool is_part = name.ends_with(".sst") || name.ends_with(".blob") || name.ends_with(".log") ||
+                         name.starts_with("MANIFEST-");
     if (is_part && !before_->files.contains(name)) env_.DeleteFile(path_ / name).PermitUncheckedError();
   }
 }

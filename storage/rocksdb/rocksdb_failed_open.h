@@ -1,8 +1,8 @@
 // Removes the files that an opening leaves behind when the disk fills up.
 //
-// RocksDB writes table files, a log and a MANIFEST while it opens a database, and deletes unused ones only
-// after it has succeeded. A node tries again every second. Without this cleanup, each try would add files,
-// and those would take the space that an operator frees.
+// RocksDB writes table files, blob files, a log and a MANIFEST while it opens a database, and deletes unused
+// ones only after it has succeeded. A node tries again every second. Without this cleanup, each try would add
+// files, and those would take the space that an operator frees.
 #pragma once
 
 #include <rocksdb/env.h>

@@ -52,4 +52,12 @@ RocksdbSizes rocksdb_sizes(const EngineResources& resources) {
   return sizes;
 }
 
+// Half of the spare room is left for the puts that arrive meanwhile.
+uint64_t blob_round_bytes(const std::filesystem::space_info& space, uint64_t reserve_bytes) {
+  const uint64_t default_reserve_max = std::min<uint64_t>(space.capacity / 8, uint64_t{8} << 30);
+  const uint64_t reserve = reserve_bytes == 0 ? default_reserve_max : reserve_bytes;
+  const uint64_t spare = std::max<uint64_t>(space.available, reserve) - reserve;
+  return std::max(spare, rewrite_room_bytes(space.capacity)) / 2;
+}
+
 }  // namespace ringkv

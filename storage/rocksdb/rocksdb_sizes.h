@@ -29,4 +29,8 @@ struct RocksdbSizes {
 
 RocksdbSizes rocksdb_sizes(const EngineResources& resources);
 
+// Returns how much a round of a blob rewrite may write. Fewer rounds compact the table files less often, but
+// a round must not push the disk below its reserve. A `reserve_bytes` of 0 stands for the node's default.
+uint64_t blob_round_bytes(const std::filesystem::space_info& space, uint64_t reserve_bytes);
+
 }  // namespace ringkv

@@ -25,6 +25,7 @@ constexpr uint64_t kMiB = 1ULL << 20;
 // RocksDB's default number of files halves how often that happens.
 constexpr int kDataFilesOfLevel0 = 8;
 constexpr int kEntryFilesOfLevel0 = 16;
+constexpr uint64_t kBlobBytesMin = uint64_t{32} << 10;
 
 std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache,
                                                      bool has_gets = true) {
@@ -166,6 +167,12 @@ RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options) {
   data.memtable_whole_key_filtering = true;
   data.memtable_factory = token_memtable_factory(sizes.memtable_bytes);
   data.level0_file_num_compaction_trigger = kDataFilesOfLevel0;
+  // A seek reads a block of each level, whichever keys that holds. So large values lie in files of their own.
+  data.enable_blob_files = true;
+  data.min_blob_size = kBlobBytesMin;
+  data.blob_file_size = sizes.table_file_bytes;
+  data.blob_compression_type = data.compression;
+  data.blob_cache = tuning.block_cache;
   // Each batch adds a journal entry and erases one. These keys have no token, so they get the smallest index.
   // Its lists still save time, because they compare the first 8 bytes as a number.
   auto digests = family_options(sizes, table_factory(tuning.block_cache, /*has_gets=*/false));

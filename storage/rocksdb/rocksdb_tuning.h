@@ -35,7 +35,7 @@ bool is_out_of_space(const rocksdb::Status& status);
 Status rocksdb_failure(std::string_view what, const std::filesystem::path& path,
                        const rocksdb::Status& status);
 
-// A table file that is gone is damage too: most are opened when they are first read.
+// A table or blob file that is gone is damage too: most are opened when they are first read.
 Status rocksdb_read_failure(const rocksdb::DB& database, const rocksdb::Status& status);
 
 RocksdbTuning tune_rocksdb(rocksdb::Env& env, const RocksdbOptions& options);

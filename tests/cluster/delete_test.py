@@ -17,10 +17,10 @@ def lines_of(keys, value=b"v"):
 
 
 def table_bytes(node):
-    """The size of RocksDB's table files and logs."""
+    """The size of RocksDB's table files, blob files and logs."""
     sizes = []
     for path in (node.data / "db").iterdir():
-        if path.suffix in (".sst", ".log"):
+        if path.suffix in (".sst", ".blob", ".log"):
             try:
                 sizes.append(path.stat().st_size)
             except FileNotFoundError:

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "storage/rocksdb/rocksdb_open.h"
+#include "tests/storage/support/large_values.h"
 #include "tests/storage/support/rocksdb_files.h"
 #include "tests/storage/support/temp_directory.h"
 
@@ -172,6 +173,45 @@ TEST_F(RocksdbOnABreakingDisk, KeepsEverythingWhenTableFilesCannotBeWritten) {
   engine = open();
   EXPECT_TRUE(holds(*engine, "a"));
   EXPECT_TRUE(engine->flush().ok());
+}
+
+// The larger value overflows the buffer of RocksDB's file writer, and so fails before the file is finished.
+TEST_F(RocksdbOnABreakingDisk, KeepsEverythingWhenBlobFilesCannotBeWritten) {
+  for (const auto& [call, bytes] : {std::pair(Call::kAppend, 2U << 20), std::pair(Call::kSync, 40U << 10)}) {
+    fs::remove_all(path_);
+    const Contents written = {{"a", large_value(1, bytes)}, {"b", large_value(2, bytes)}};
+    auto engine = open();
+    put_all(*engine, written);
+    files_->break_calls(call, ".blob", rocksdb::IOStatus::NoSpace("write: ENOSPC"));
+    EXPECT_EQ(engine->flush().code(), StatusCode::kOutOfSpace);
+    EXPECT_EQ(put(*engine, "c", false).code(), StatusCode::kUnavailable);
+    engine.reset();
+    files_->repair();
+
+    engine = open();
+    files_->break_calls(call, ".blob", rocksdb::IOStatus::NoSpace("write: ENOSPC"));
+    EXPECT_EQ(engine->reclaim(Family::kData, "", above_all_keys()).code(), StatusCode::kOutOfSpace);
+    EXPECT_TRUE(contents_of(*engine) == written);
+    engine.reset();
+    files_->repair();
+    engine = open();
+    EXPECT_EQ(files_in(path_, ".blob").size(), 1U);
+  }
+}
+
+TEST_F(RocksdbOnABreakingDisk, AnOpeningOnAFullDiskLeavesNoBlobFileBehind) {
+  const Contents written = {{"a", large_value(1)}};
+  const fs::path running = directory_.path() / "running";
+  const auto opened = open_small_rocksdb(running);
+  put_all(*opened->engine, written);
+  copy_directory(running, path_);
+
+  files_->break_calls(Call::kAppend, "", rocksdb::IOStatus::NoSpace("write: ENOSPC"));  // the MANIFEST
+  EXPECT_EQ(open_rocksdb_on(*env_, {.path = path_}).status().code(), StatusCode::kOutOfSpace);
+  EXPECT_TRUE(files_in(path_, ".blob").empty());
+
+  files_->repair();
+  EXPECT_TRUE(contents_of(*open()) == written);
 }
 
 // Bug log B86: a damaged table file answers rightly, or with an error that names it; never with other bytes,

@@ -2,6 +2,7 @@
 
 #include "storage/recovery.h"
 #include "storage/rocksdb/rocksdb_engine.h"
+#include "tests/storage/support/large_values.h"
 #include "tests/storage/support/temp_directory.h"
 
 namespace ringkv {
@@ -26,6 +27,16 @@ TEST(RocksdbInMemory, KeepsTablesAndLogAsLongAsItsEnvironmentLives) {
   EXPECT_EQ(*read_meta(*second->engine, "flushed"), "1");
   EXPECT_EQ(*read_meta(*second->engine, "logged"), "2");
   EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
+}
+
+TEST(RocksdbInMemory, LargeValuesTakeOfItsDisk) {
+  const Result<OpenedEngine> opened = open_rocksdb({.path = "/db", .memory_env = new_rocksdb_memory_env()});
+  ASSERT_TRUE(opened.ok()) << opened.status().to_string();
+  Engine& engine = *opened->engine;
+  put_flushed(engine, {{"k", large_value(1, 1 << 20)}});
+
+  EXPECT_GT(engine.disk_size_bytes() - engine.disk_free_bytes(), 1U << 20);
+  EXPECT_TRUE(contents_of(engine) == Contents({{"k", large_value(1, 1 << 20)}}));
 }
 
 }  // namespace

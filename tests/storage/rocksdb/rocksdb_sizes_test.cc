@@ -35,6 +35,16 @@ TEST(RocksdbSizes, MemtablesAndTheBlockCacheShareExactlyTheMemory) {
   EXPECT_EQ(rocksdb_sizes({.memory_bytes = uint64_t{8} << 30}).memtable_bytes, 256U << 20);
 }
 
+TEST(RocksdbSizes, ARoundOfABlobRewriteTakesHalfOfTheRoomBeyondTheReserve) {
+  constexpr uint64_t kGibibyte = uint64_t{1} << 30;
+  const auto with_free = [](uint64_t bytes) {
+    return std::filesystem::space_info{.capacity = 1000 * kGibibyte, .free = bytes, .available = bytes};
+  };
+  EXPECT_EQ(blob_round_bytes(with_free(108 * kGibibyte), 0), 50 * kGibibyte);
+  EXPECT_EQ(blob_round_bytes(with_free(108 * kGibibyte), 100 * kGibibyte), 4 * kGibibyte);
+  EXPECT_EQ(blob_round_bytes(with_free(kGibibyte), 0), kGibibyte / 4);  // half of the room for a rewrite
+}
+
 TEST(RocksdbSizes, HalfOfTheCoresMayCompact) {
   EXPECT_EQ(rocksdb_sizes({.cores = 1}).compaction_threads, 1);
   EXPECT_EQ(rocksdb_sizes({.cores = 8}).compaction_threads, 4);
