@@ -59,7 +59,9 @@ void DiskSpaceWatch::on_tick(Life& life, Time now) {
 
 // The next boot starts an interrupted rewrite again, unless it would run out of space again.
 void DiskSpaceWatch::on_failed(const Life& life, const Status& why) {
-  if (life.is_reclaiming() && why.code() != StatusCode::kOutOfSpace) reclaim_trigger_ = {};
+  if (!life.is_reclaiming() || why.code() == StatusCode::kOutOfSpace) return;
+  reclaim_trigger_ = {};
+  overwrite_trigger_ = {};
 }
 
 void DiskSpaceWatch::simulate_full(Life& life, bool full) {
@@ -107,6 +109,19 @@ bool DiskSpaceWatch::has_much_garbage(const Life& life) {
   return garbage_trigger_->is_due(live_data_of(life), measured_at_);
 }
 
+// This holds on a full disk too, where overwrites would otherwise stay refused for good.
+bool DiskSpaceWatch::has_many_overwrites(const Life& life, const Life::DiskSpace& space) {
+  const uint64_t live_bytes = life.store().leaves().bytes();
+  if (space.free_bytes <= ReclaimTrigger::room_needed(live_bytes, space.size_bytes)) return false;
+  return overwrite_trigger_.is_due(
+      {.live_bytes = live_bytes,
+       .stored_bytes = space.stored_bytes,
+       .blob_bytes = space.blob_bytes,
+       .blob_garbage_bytes = space.blob_garbage_bytes,
+       .spare_bytes = space.free_bytes - std::min(space.free_bytes, reserve_of(space)),
+       .disk_bytes = space.size_bytes});
+}
+
 void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
   const uint64_t live_bytes = life.store().leaves().bytes();
   // The new files must not push the disk below its reserve, where puts are refused.
@@ -115,7 +130,7 @@ void DiskSpaceWatch::reclaim_if_due(Life& life, const Life::DiskSpace& space) {
       space.free_bytes > reserve_of(space) + ReclaimTrigger::room_needed(live_bytes, space.size_bytes);
   if (life.is_reclaiming() || life.pins().size() > 0) return;  // A pin would keep the deleted data.
   if (!reclaim_trigger_.is_due({live_bytes, space.free_bytes, reserve_of(space), space.size_bytes}) &&
-      !is_worthwhile)
+      !is_worthwhile && !has_many_overwrites(life, space))
     return;
   log_.info("storage", "compacting the store to free the disk space of deleted data");
   life.reclaim_all();

@@ -16,6 +16,7 @@
 #include "base/time.h"
 #include "node/data_plane/life.h"
 #include "node/garbage_trigger.h"
+#include "node/overwrite_trigger.h"
 #include "node/reclaim_trigger.h"
 
 namespace ringkv {
@@ -47,6 +48,7 @@ class DiskSpaceWatch {
   uint64_t reserve_of(const Life::DiskSpace& space) const;
   void keep_reserve(Life& life, const Life::DiskSpace& space);
   bool has_much_garbage(const Life& life);
+  bool has_many_overwrites(const Life& life, const Life::DiskSpace& space);
   void reclaim_if_due(Life& life, const Life::DiskSpace& space);
   void reclaim_hints_if_due(Life& life, const Life::DiskSpace& space);
 
@@ -59,6 +61,7 @@ class DiskSpaceWatch {
   Life::DiskSpace space_;      // as last measured
   bool simulates_full_ = false;
   ReclaimTrigger reclaim_trigger_;
+  OverwriteTrigger overwrite_trigger_;
   std::optional<GarbageTrigger> garbage_trigger_;  // from the first boot on
   std::optional<GarbageTrigger> hint_garbage_trigger_;
   uint64_t reclaims_seen_ = 0;

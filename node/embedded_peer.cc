@@ -376,7 +376,8 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     RocksdbOptions engine{.path = directory_->db_path(),
                           .memory_bytes = MemoryShares(options.memory_bytes).engine,
                           .may_create = true,
-                          .memory_env = options.in_memory ? new_rocksdb_memory_env() : nullptr};
+                          .memory_env = options.in_memory ? new_rocksdb_memory_env() : nullptr,
+                          .disk_reserve_bytes = options.disk_reserve_bytes};
     return {.clock = runtime_,
             .transport = runtime_.transport(),
             .executor = runtime_,

@@ -66,9 +66,13 @@ void StoreRecovery::on_opened(const OpenedStore& opened) {
                        : range.family == Family::kIndexes ? "building the indexes again"
                        : range.family == Family::kDigests ? "rebuilding the Merkle tree data that it held"
                                                           : "fetching the data from the other owners";
-    log_.error("storage",
-               cat("a table file was damaged (", range.why, ") and was moved to ", range.file, ": ", what,
-                   ", from key ", display_key(range.first), " to ", display_key(range.last)));
+    const std::string event =
+        range.file.ends_with(".blob")
+            ? cat("large values in a blob file were damaged (", range.why, "); the file is kept as ",
+                  range.file)
+            : cat("a table file was damaged (", range.why, ") and was moved to ", range.file);
+    log_.error("storage", cat(event, ": ", what, ", from key ", display_key(range.first), " to ",
+                              display_key(range.last)));
   }
   const bool has_lost = !opened.lost.empty() || !opened.log_damage.empty();
   if (opened.wholeness.incomplete() > 0 && has_lost) {
@@ -99,7 +103,7 @@ void StoreRecovery::add_to(Metrics& metrics) const {
   metrics.counter("store.fences", fences_, "Times that the store was closed after a failure.");
   metrics.gauge("store.log_damaged", log_was_damaged_ ? 1 : 0,
                 "1 if the latest opening found the log damaged.");
-  metrics.counter("store.damaged_files", damaged_files_, "Damaged table files that were set aside.");
+  metrics.counter("store.damaged_files", damaged_files_, "Damaged table and blob files that were set aside.");
   metrics.counter("store.misfits", misfits_, "Key ranges whose records didn't match their Merkle leaves.");
 }
 

@@ -706,7 +706,12 @@ void Life::measure_disk(std::function<void(DiskSpace)> done) {
   jobs_.run(
       Lane::kRead,
       [space, files](Engine& engine) {
-        *space = {engine.disk_free_bytes(), engine.disk_size_bytes()};
+        std::map<std::string, uint64_t> figures = engine.statistics();
+        *space = {.free_bytes = engine.disk_free_bytes(),
+                  .size_bytes = engine.disk_size_bytes(),
+                  .stored_bytes = figures["table_bytes"] + figures["blob_bytes"],
+                  .blob_bytes = figures["blob_bytes"],
+                  .blob_garbage_bytes = figures["blob_garbage_bytes"]};
         *files = engine.check_files();
       },
       [this, space, files, done = std::move(done)] {

@@ -200,6 +200,10 @@ class Life final : public DataPlane, private Committer::Observer {
   struct DiskSpace {
     uint64_t free_bytes = 0;
     uint64_t size_bytes = 0;
+    // What the store takes of it:
+    uint64_t stored_bytes = 0;
+    uint64_t blob_bytes = 0;
+    uint64_t blob_garbage_bytes = 0;
   };
   // If the files are gone, the store fails instead.
   void measure_disk(std::function<void(DiskSpace)> done);

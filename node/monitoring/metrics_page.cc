@@ -62,7 +62,7 @@ std::vector<RenamedFamily> renamed_families() {
         {"rounds.bytes_sent", {{"direction", "sent"}}}}},
       {"tombstones_erased_total", "Tombstones erased.", {{"tombstones.erased"}}},
       {"store_fences_total", "Times that the store was closed after a failure.", {{"store.fences"}}},
-      {"damaged_files_total", "Damaged table files that were set aside.", {{"store.damaged_files"}}},
+      {"damaged_files_total", "Damaged table and blob files that were set aside.", {{"store.damaged_files"}}},
       {"cache_lookups_total",
        "Lookups in the caches of versions (head) and of records.",
        {{"cache.head_hits", {{"cache", "head"}, {"result", "hit"}}},
