@@ -262,6 +262,34 @@ class Damage(unittest.TestCase):
                 record = local(n2, "n1", f"k{i}")
                 self.assertEqual(base64.b64decode(record["versions"][0]["value_b64"]).decode(), f"v{i}" * 50)
 
+    def test_a_damaged_and_a_missing_blob_file_are_rebuilt(self):
+        values = {f"k{i}": f"{i:04}" * 10_000 for i in range(20)}
+
+        def flip_a_byte(blob):
+            content = bytearray(blob.read_bytes())
+            content[len(content) // 2] ^= 0x40
+            blob.write_bytes(content)
+
+        with Cluster(3, flags=ROUNDS_OFTEN) as cluster:
+            n1, n2 = cluster["n1"], cluster["n2"]
+            load(n1, values.items())
+            wait_converged(n1)
+            for damage in (flip_a_byte, lambda blob: blob.unlink()):
+                self.assertEqual(n1.kvctl("compact", "n1").returncode, DONE)
+                self.assertEqual(n1.end(), 0)
+                blob = max((n1.data / "db").glob("*.blob"), key=lambda path: path.stat().st_size)
+                damage(blob)
+                n1.start()
+                cluster.wait_all_up()
+                self.assertIn(n2.kvctl("scrub", timeout=120).returncode, (DONE, FAILED))
+                wait_until((n1.data / "damaged" / blob.name).exists, "the file to be set aside")
+                wait_until(lambda: is_up(cluster, "n1"), "n1 to be up")
+                wait_converged(n2)
+                self.assertEqual(statistic(n2, n1, "partitions.incomplete"), 0)
+                for key, value in values.items():
+                    record = local(n2, "n1", key)
+                    self.assertTrue(base64.b64decode(record["versions"][0]["value_b64"]).decode() == value, key)
+
     def test_work_on_all_members_fails_without_one(self):
         with Cluster(3) as cluster:
             n1 = cluster["n1"]

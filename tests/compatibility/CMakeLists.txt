@@ -7,7 +7,8 @@ set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 P
 # With --long, the first of these builds the previous release.
 set(with_old_programs upgrade secure_upgrade interrupted_upgrade kvctl)
 set(with_fixtures format_1 release_0_2 release_0_3 release_0_4 release_0_5 release_0_6 release_0_7 closed_boots
-  retired_boots ordered_buckets consistent_buckets two_sites bucket_limits intents indexes bucket_map due_queues)
+  retired_boots ordered_buckets consistent_buckets two_sites bucket_limits intents indexes bucket_map due_queues
+  large_values)
 # Python cannot load a sanitized library.
 if(NOT RINGKV_SANITIZE)
   list(APPEND with_fixtures shared_store)
