@@ -46,14 +46,17 @@ Status RunRead::read_with_cursor(Engine& engine) {
   size_t steps = 0;
   while (wants_more() && steps <= kCursorStepsForKey * (records_.size() + kKeysForCursorMin)) {
     const std::string& wanted = storage_keys_[records_.size()];
-    if (!cursor->valid()) {
+    const std::optional<std::string_view> reached = cursor->peek();
+    if (!reached) {
       if (Status status = cursor->status(); !status.ok()) return status;
       records_.emplace_back();
-    } else if (cursor->key() < wanted) {
+    } else if (*reached < wanted) {
       cursor->next();
       ++steps;
-    } else if (cursor->key() > wanted) {
+    } else if (*reached > wanted) {
       records_.emplace_back();
+    } else if (!cursor->valid()) {
+      return cursor->status();
     } else if (Status status = take_found(std::string(cursor->value())); !status.ok()) {
       return status;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -22,6 +23,9 @@ class RangesCursor final : public Cursor {
   }
 
   bool valid() const override { return !left_.empty() && records_->valid(); }
+  std::optional<std::string_view> peek() const override {
+    return left_.empty() ? std::nullopt : records_->peek();
+  }
   std::string_view key() const override { return records_->key(); }
   std::string_view value() const override { return records_->value(); }
   void next() override {
@@ -36,8 +40,8 @@ class RangesCursor final : public Cursor {
 
  private:
   void enter_range() {
-    while (valid()) {
-      const Token token = token_at(records_->key());
+    while (const std::optional<std::string_view> reached = peek()) {
+      const Token token = token_at(*reached);
       if (token > left_.front().last) {
         left_ = left_.subspan(1);
       } else if (token < left_.front().first) {
