@@ -740,6 +740,20 @@ RINGKV_PLANT(kBuildUnaudited, "build-unaudited", "a build doesn't compare its re
              "node:MapBuilds.NoticeAVanishedRecord")
 RINGKV_PLANT(kTrustSavedMap, "trust-saved-map", "saved rows count although their partition has changed", "seeds")
 
+// Counts
+RINGKV_PLANT(kCountOfOneOwner, "count-of-one-owner", "a count takes an owner's number although the owners' hashes differ",
+             "replication:Counts.MatchAScanWhileTheOwnersDiffer")
+RINGKV_PLANT(kCountWhileCatchingUp, "count-while-catching-up", "an owner counts a partition that it is still catching up on",
+             "replication:Counts.NeverTrustAnIncompleteOwner")
+RINGKV_PLANT(kCountExpired, "count-expired", "an owner's count includes the expired keys that it has not erased",
+             "replication:Counts.LeaveOutAKeyFromTheMomentOfItsExpiry")
+RINGKV_PLANT(kCountSkipsWaitingList, "count-skips-waiting-list", "a count looks for expired keys only in the sweeper's queue",
+             "replication:Counts.LeaveOutTheExpiredKeysOnTheWaitingList")
+RINGKV_PLANT(kCountPastIntent, "count-past-intent", "a locked key counts as it was before its atomic write",
+             "replication:Counts.ScanAPartitionWithAnIntent")
+RINGKV_PLANT(kCountEmptiedSet, "count-emptied-set", "a set counts although the join of its siblings is empty",
+             "replication:Counts.LeaveOutASetThatConcurrentRemovalsHaveEmptied")
+
 // The sweeper's queues
 RINGKV_PLANT(kRenewalAddsNoEntry, "renewal-adds-no-entry", "a renewal erases its old entry and adds no new one", "seeds")
 RINGKV_PLANT(kEntryDecides, "entry-decides", "a record is erased when its entry is due, whatever it holds",

@@ -230,6 +230,11 @@ std::optional<TokenRange> tokens_left(const ScanStep& step) {
   return TokenRange{is_done ? reached + 1 : reached, last};
 }
 
-Result<ScanSlice> scan_slice(Engine& engine, const ScanStep& step) { return Walk(engine, step).run(); }
+Result<ScanSlice> scan_slice(Engine& engine, const ScanStep& step) {
+  if (!step.expiries) return Walk(engine, step).run();
+  Result<ExpiredKeys> expired = find_expired_keys(engine, step.bucket, *step.expiries);
+  if (!expired.ok()) return expired.status();
+  return ScanSlice{.expired = *std::move(expired)};
+}
 
 }  // namespace ringkv

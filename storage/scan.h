@@ -12,6 +12,7 @@
 #include "ringkv/status.h"
 #include "storage/buckets/token_ranges.h"
 #include "storage/engine/engine.h"
+#include "storage/expiry/expired_keys.h"
 #include "storage/merkle/leaf_sums.h"
 #include "storage/record/record.h"
 #include "storage/scan_bounds.h"
@@ -37,6 +38,8 @@ struct ScanStep {
   SharedSelection selection = {};
   // A comparison judges only these tokens, because the others are known to be equal. They include `ranges`.
   TokenRanges compared = {};
+  // With this, the step walks no records, and only looks for the bucket's expired keys.
+  std::optional<ExpirySearch> expiries = {};
 
   bool compares() const { return selection && selection->compares(); }
   bool reads_all_buckets() const { return selection && selection->all_buckets; }
@@ -56,6 +59,7 @@ struct ScanSlice {
   std::vector<Token> changed = {};  // what a comparison has found up to `last`, in order
   uint64_t records_seen = 0;
   uint64_t bytes_seen = 0;
+  ExpiredKeys expired = {};  // only for ScanStep::expiries
 };
 
 // A comparison never ends within a token. These are the tokens that the step has yet to compare.

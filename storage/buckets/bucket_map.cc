@@ -30,6 +30,8 @@ void BucketMap::on_change(Token token, std::string_view storage_key, const Recor
   change.hash ^= after.hash;
   change.before = counts_of(before);
   change.after = counts_of(after);
+  change.was_unclear = is_unclear(before);
+  change.is_unclear = is_unclear(after);
   if (change.before != change.after) change.bucket = bucket_in(storage_key);
 }
 
@@ -62,7 +64,7 @@ void BucketMap::apply(const RowChange& change) {
 }
 
 void BucketMap::clear(Partition partition) {
-  table_.install(partition, {}, {});
+  table_.install(partition, {}, {}, /*unclear=*/0);
   to_build_.erase(partition);
   damaged_.erase(partition);
   if (planted(Plant::kBuildSurvivesDrop)) return;
@@ -115,6 +117,24 @@ TokenRanges BucketMap::find(const MapSearch& search) {
     found += add_ranges(partition, buckets, search.from, search.records_wanted - found, ranges);
   }
   return ranges;
+}
+
+std::vector<PartitionCount> BucketMap::count(std::string_view bucket, std::span<const Partition> partitions) {
+  const std::optional<BucketNumber> number = table_.number_of(bucket);
+  const HashChanges changes = uncommitted();
+  std::vector<PartitionCount> counts;
+  counts.reserve(partitions.size());
+  for (const Partition partition : partitions) {
+    if (!table_.is_built(partition) || table_.hash(partition) != committed_hash(partition, changes)) continue;
+    const RowCounts row = number ? table_.find(partition, *number).counts : RowCounts();
+    const std::optional<uint64_t> unclear = table_.unclear(partition);
+    if (row.records == 0 || unclear == 0U) {
+      counts.push_back({partition, table_.hash(partition).low, row.keys, row.expiring_keys > 0});
+    } else if (!unclear && !damaged_.contains(partition)) {
+      to_build_.insert(partition);
+    }
+  }
+  return counts;
 }
 
 // Returns how many records are certain to lie in the new ranges and behind `from`.
@@ -185,7 +205,8 @@ bool BucketMap::finish_build(Partition partition, const PartitionTally& found) {
     for (NamedRow& named : rows) named.row.positions = {};
     damaged_.insert(partition);
   }
-  table_.install(partition, adds_up ? found.hash() : build.mapped().pinned_hash, rows);
+  table_.install(partition, adds_up ? found.hash() : build.mapped().pinned_hash, rows,
+                 adds_up ? std::optional(found.unclear()) : std::nullopt);
   ++built_;
   for (const RowChange& change : build.mapped().later) apply(change);
   return true;
@@ -199,9 +220,10 @@ void BucketMap::abandon_build(Partition unreadable) {
 
 bool BucketMap::verify(Partition partition, const PartitionTally& found) {
   const bool is_comparable = table_.is_built(partition) && table_.hash(partition) == found.hash();
-  if (!is_comparable || found.matches(table_.rows_of(partition))) return true;
+  const bool has_same_unclear = table_.unclear(partition).value_or(found.unclear()) == found.unclear();
+  if (!is_comparable || (has_same_unclear && found.matches(table_.rows_of(partition)))) return true;
   ++corrections_;
-  table_.install(partition, found.hash(), found.rows());
+  table_.install(partition, found.hash(), found.rows(), found.unclear());
   return false;
 }
 

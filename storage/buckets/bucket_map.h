@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/buckets/partition_count.h"
 #include "storage/buckets/partition_tally.h"
 #include "storage/buckets/row_table.h"
 
@@ -42,6 +43,8 @@ class BucketMap {
 
   // Every committed record of the buckets, from that token on and in those partitions, lies in the result.
   TokenRanges find(const MapSearch& search);
+  // Counts the bucket's committed keys. It leaves out the partitions in which only a walk can do that.
+  std::vector<PartitionCount> count(std::string_view bucket, std::span<const Partition> partitions);
 
   bool wants_build() const { return !to_build_.empty(); }
   // Returns the next partitions to build, which have about `keys_max` keys together. The caller must pin the
@@ -85,7 +88,7 @@ class BucketMap {
   RowTable table_;
   std::vector<Change> open_;
   std::vector<Change> under_way_;
-  std::set<Partition> to_build_;  // These are unbuilt, or deserve more positions.
+  std::set<Partition> to_build_;  // These are unbuilt, deserve more positions, or can't be counted.
   std::set<Partition> damaged_;   // These have a record that can't be decoded, so a build gives no positions.
   std::map<Partition, Build> builds_;
   Partition next_to_build_ = 0;

@@ -48,6 +48,12 @@ RowCounts counts_of(const RecordHead& head) {
   return {.records = 1, .keys = 1, .expiring_keys = head.transient ? 1U : 0U, .bytes = head.content_bytes};
 }
 
+bool is_unclear(const RecordHead& head) {
+  if (planted(Plant::kCountPastIntent) && head.locked) return false;
+  if (planted(Plant::kCountEmptiedSet) && head.typed) return false;
+  return head.locked || (head.typed && head.dots.size() > 1);
+}
+
 MapPosition position_of_token(Token token, uint32_t partitions) {
   return static_cast<MapPosition>(token >> bits_behind_position(partitions));
 }

@@ -37,6 +37,10 @@ using CountsByPartition = std::map<Partition, RowCounts>;
 // Returns zeros for an absent key.
 RowCounts counts_of(const RecordHead& head);
 
+// The head of an unclear record doesn't tell whether its key exists. An intent may have been committed, and
+// the join of a hash's or set's siblings may be empty.
+bool is_unclear(const RecordHead& head);
+
 using MapPosition = uint16_t;
 
 MapPosition position_of_token(Token token, uint32_t partitions);

@@ -9,6 +9,7 @@ namespace ringkv {
 
 void PartitionTally::add(std::string_view storage_key, const RecordHead& head) {
   hash_ ^= head.hash;
+  unclear_ += is_unclear(head) ? 1 : 0;
   count(storage_key, counts_of(head));
 }
 

@@ -22,6 +22,7 @@ class PartitionTally {
 
   const Hash128& hash() const { return hash_; }
   bool has_undecodable() const { return has_undecodable_; }
+  uint64_t unclear() const { return unclear_; }
   // The result borrows from this object.
   NamedRows rows() const;
   // Whether these are the same rows. Those that have given up their positions are compared by their counts.
@@ -38,6 +39,7 @@ class PartitionTally {
   uint32_t partitions_;
   Hash128 hash_;
   bool has_undecodable_ = false;
+  uint64_t unclear_ = 0;
   std::map<std::string, Row, std::less<>> rows_;  // by the stored name of the bucket
 };
 

@@ -136,9 +136,11 @@ void RowTable::remove_rows(Partition partition) {
   rows = {.counted = rows.counted, .is_saved = false};
 }
 
-void RowTable::install(Partition partition, const Hash128& hash, const NamedRows& rows) {
+void RowTable::install(Partition partition, const Hash128& hash, const NamedRows& rows,
+                       std::optional<uint64_t> unclear) {
   remove_rows(partition);
   partitions_[partition].hash = hash;
+  partitions_[partition].unclear = unclear;
   uint64_t records = 0;
   for (const NamedRow& named : rows) records += named.row.counts.records;
   for (const auto& [bucket, row] : rows) {
@@ -159,6 +161,10 @@ bool RowTable::apply(const RowChange& change) {
   CHECK(rows.is_built);
   rows.hash ^= change.hash;
   rows.is_saved = false;
+  if (rows.unclear && change.was_unclear != change.is_unclear) {
+    if (change.was_unclear && *rows.unclear == 0) return false;
+    rows.unclear = change.is_unclear ? *rows.unclear + 1 : *rows.unclear - 1;
+  }
   if (change.before == change.after) return true;
 
   const std::optional<BucketNumber> known = number_of(change.bucket);

@@ -35,6 +35,8 @@ struct RowChange {
   RowCounts before = {};
   RowCounts after = {};
   std::string bucket = {};
+  bool was_unclear = false;
+  bool is_unclear = false;
 };
 
 // Says how a partition counts towards the sizes of the buckets.
@@ -62,6 +64,8 @@ class RowTable {
   // These describe a built partition. Its hash is the XOR of the hashes of the records in its rows.
   const Hash128& hash(Partition partition) const { return partitions_[partition].hash; }
   const RowCounts& counts(Partition partition) const { return partitions_[partition].counts; }
+  // How many of its records are unclear, in all buckets. Rows that release 0.7.0 has saved don't tell.
+  std::optional<uint64_t> unclear(Partition partition) const { return partitions_[partition].unclear; }
 
   std::optional<BucketNumber> number_of(std::string_view bucket) const;
   std::vector<std::string> buckets() const;  // those that have a row
@@ -70,7 +74,8 @@ class RowTable {
   NamedRows rows_of(Partition partition) const;
 
   // Replaces the partition's rows, and makes it built.
-  void install(Partition partition, const Hash128& hash, const NamedRows& rows);
+  void install(Partition partition, const Hash128& hash, const NamedRows& rows,
+               std::optional<uint64_t> unclear = {});
   void forget(Partition partition);
   // The partition must be built. Returns false if the change doesn't fit its row.
   bool apply(const RowChange& change);
@@ -93,6 +98,7 @@ class RowTable {
     std::shared_ptr<PackedRows> packed;  // It may be null if there are no rows.
     Hash128 hash;
     RowCounts counts;
+    std::optional<uint64_t> unclear = 0;
     uint64_t positions = 0;
     Counted counted = Counted::kNot;
     bool is_built = true;

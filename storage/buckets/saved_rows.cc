@@ -1,14 +1,18 @@
 // In Family::kDigests, for each partition that has records:
 //
 //   key   'b' | u32 partition, big-endian
-//   value u8 format (1) | u64 partition's hash low | u64 partition's hash high
+//   value u8 format (1 or 2) | u64 partition's hash low | u64 partition's hash high
+//         | in format 2: varint unclear records
 //         | for each bucket, in order: string stored name | string row (bucket_row.h)
+//
+// Release 0.7.0 writes format 1, and builds a partition of format 2 again.
 #include "storage/buckets/saved_rows.h"
 
 #include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/plants.h"
 
@@ -17,7 +21,13 @@ namespace {
 
 constexpr char kSavedRowsPrefix = 'b';
 constexpr uint8_t kSavedRowsFormat = 1;
+constexpr uint8_t kSavedRowsFormatWithUnclear = 2;
 constexpr size_t kSavedRowsBatchBytes = size_t{1} << 20;
+
+struct DecodedRows {
+  NamedRows rows;
+  std::optional<uint64_t> unclear;
+};
 
 std::string saved_rows_key(Partition partition) {
   std::string key(1, kSavedRowsPrefix);
@@ -25,12 +35,13 @@ std::string saved_rows_key(Partition partition) {
   return key;
 }
 
-std::string encode_saved_rows(const Hash128& hash, const NamedRows& rows) {
+std::string encode_saved_rows(const Hash128& hash, const NamedRows& rows, std::optional<uint64_t> unclear) {
   std::string value;
   ByteWriter writer(value);
-  writer.u8(kSavedRowsFormat);
+  writer.u8(unclear ? kSavedRowsFormatWithUnclear : kSavedRowsFormat);
   writer.u64(hash.low);
   writer.u64(hash.high);
+  if (unclear) writer.varint(*unclear);
   for (const auto& [bucket, row] : rows) {
     const EncodedCounts counts(row.counts);
     writer.string(bucket);
@@ -52,13 +63,16 @@ bool is_well_formed(const BucketRow& row) {
 }
 
 // Returns nothing unless the value is well-formed and has this hash. The result borrows the value.
-std::optional<NamedRows> decode_saved_rows(std::string_view value, const Hash128& hash) {
+std::optional<DecodedRows> decode_saved_rows(std::string_view value, const Hash128& hash) {
   ByteReader reader(value);
-  if (reader.u8() != kSavedRowsFormat) return std::nullopt;
+  const uint8_t format = reader.u8();
+  if (format != kSavedRowsFormat && format != kSavedRowsFormatWithUnclear) return std::nullopt;
   const Hash128 saved_hash{.low = reader.u64(), .high = reader.u64()};
   bool is_stale = saved_hash != hash;
   if (planted(Plant::kTrustSavedMap)) is_stale = false;
   if (is_stale) return std::nullopt;
+  std::optional<uint64_t> unclear;
+  if (format == kSavedRowsFormatWithUnclear) unclear = reader.varint();
   NamedRows rows;
   while (!reader.at_end()) {
     const std::string_view bucket = reader.string(value.size());
@@ -68,7 +82,7 @@ std::optional<NamedRows> decode_saved_rows(std::string_view value, const Hash128
     rows.push_back({bucket, row});
   }
   if (!reader.ok() || rows.empty()) return std::nullopt;
-  return rows;
+  return DecodedRows{std::move(rows), unclear};
 }
 
 }  // namespace
@@ -83,7 +97,8 @@ Status save_rows(Engine& engine, const RowTable& table) {
     if (rows.empty()) {
       batch->erase(Family::kDigests, saved_rows_key(partition));
     } else {
-      batch->put(Family::kDigests, saved_rows_key(partition), encode_saved_rows(table.hash(partition), rows));
+      batch->put(Family::kDigests, saved_rows_key(partition),
+                 encode_saved_rows(table.hash(partition), rows, table.unclear(partition)));
     }
     if (batch->bytes() < kSavedRowsBatchBytes) continue;
     if (Status status = engine.write(*batch, /*sync=*/false); !status.ok()) return status;
@@ -102,9 +117,9 @@ Result<RowTable> recover_rows(Engine& engine, const LeafTable& leaves, const Map
     const Partition partition = __builtin_bswap32(key.u32());
     if (!key.finished() || partition >= table.partitions() || table.is_built(partition)) continue;
     const Hash128& hash = leaves.partition_hash(partition);
-    const std::optional<NamedRows> rows = decode_saved_rows(cursor->value(), hash);
-    if (!rows) continue;
-    table.install(partition, hash, *rows);
+    const std::optional<DecodedRows> saved = decode_saved_rows(cursor->value(), hash);
+    if (!saved) continue;
+    table.install(partition, hash, saved->rows, saved->unclear);
     table.note_saved(partition);
   }
   if (!cursor->status().ok()) return cursor->status();

@@ -74,6 +74,7 @@ std::optional<VersionCache::Entry> VersionCache::packed(const RecordHead& head) 
   entry.typed = head.typed;
   entry.voted = head.voted;
   entry.marker = head.marker;
+  entry.locked = head.locked;
   entry.due_kind = head.due.kind;
   return entry;
 }
@@ -95,6 +96,7 @@ std::optional<RecordHead> VersionCache::find(const KeyIdentity& key) {
   head.typed = entry->typed;
   head.voted = entry->voted;
   head.marker = entry->marker;
+  head.locked = entry->locked;
   const auto way = static_cast<size_t>(entry - set.ways.data());
   const int64_t due_offset = int64_t{set.due_high[way]} * 256 + set.due_low[way];
   head.due = {entry->due_kind, entry->highest_time / 1000 + static_cast<uint64_t>(due_offset)};

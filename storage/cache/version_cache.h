@@ -46,6 +46,7 @@ class VersionCache {
     bool typed : 1 = false;      // as the head's
     bool voted : 1 = false;      // as the head's
     bool marker : 1 = false;     // as the head's
+    bool locked : 1 = false;     // as the head's
     bool used : 1 = false;       // since the hand passed: a second chance
     DueKind due_kind = {};       // as the head's
     uint8_t generation = 0;      // another than the cache's: from before a clear()

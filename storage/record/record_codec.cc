@@ -293,6 +293,7 @@ void note_versions(uint8_t format, ByteReader& reader, RecordHead& head) {
     head.typed = head.typed || is_typed(version.kind);
     head.voted = head.dots.size() == 1 && is_vote(version);
     head.marker = head.dots.size() == 1 && is_marker(version);
+    head.locked = head.locked || has_intent(version);
     head.transient = head.transient && (!stays || has_intent(version));
     head.due = std::max(head.due, due_of(version));
   }
@@ -353,6 +354,7 @@ RecordHead head_of(const Record& record, const Hash128& hash, uint64_t content_b
     head.typed = head.typed || is_typed(version.kind);
     head.voted = record.versions.size() == 1 && is_vote(version);
     head.marker = record.versions.size() == 1 && is_marker(version);
+    head.locked = head.locked || has_intent(version);
   }
   return head;
 }

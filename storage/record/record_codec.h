@@ -38,6 +38,7 @@ struct RecordHead {
   bool typed = false;   // One of its versions is typed. This takes no part in comparisons either.
   bool voted = false;   // Its version is this node's vote. Nor does this take part in comparisons.
   bool marker = false;  // Its version is a delete marker. Comparisons ignore this too.
+  bool locked = false;  // Its version has an intent. Comparisons ignore this too.
   Due due = {};         // It has a meaning only if the record is transient. Comparisons ignore it.
 
   bool absent() const { return dots.empty() && context.vector.empty(); }

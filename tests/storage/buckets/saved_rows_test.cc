@@ -54,6 +54,19 @@ TEST_F(SavedRows, TheStoredBytesNeverChange) {
   EXPECT_TRUE(recovered.is_saved(1));
 }
 
+TEST_F(SavedRows, OnlyTheSecondFormatCountsTheUnclearRecords) {
+  const std::string second = "\2" + kValue.substr(1, 16) + "\3" + kValue.substr(17);
+  const RowTable first = recovered_from(kValue);
+  EXPECT_EQ(first.unclear(1), std::nullopt);
+  RowTable table(leaves_);
+  table.install(1, {5, 6}, first.rows_of(1), /*unclear=*/3);
+
+  EXPECT_EQ(save_rows(engine_, table), Status());
+
+  EXPECT_EQ(stored(), second);
+  EXPECT_EQ(recovered_from(second).unclear(1), 3U);
+}
+
 TEST_F(SavedRows, DoNotCountOnceTheirPartitionHasChanged) {
   leaves_.set(kLeavesPerPartition + 1, {.hash = {1, 1}});
 
@@ -62,7 +75,7 @@ TEST_F(SavedRows, DoNotCountOnceTheirPartitionHasChanged) {
 
 TEST_F(SavedRows, DoNotCountIfTheyAreMalformed) {
   const std::string unsorted = kValue.substr(0, kValue.size() - 4) + "\0\1\3\0"s;
-  for (const std::string& value : {"\2" + kValue.substr(1), kValue.substr(0, kValue.size() - 1),
+  for (const std::string& value : {"\3" + kValue.substr(1), kValue.substr(0, kValue.size() - 1),
                                    kValue.substr(0, 17), kValue + kValue.substr(23), unsorted})
     EXPECT_FALSE(recovered_from(value).is_built(1));
 }

@@ -27,6 +27,13 @@ void add_to_row(const StorageKeyParts& parts, const Record& record, uint32_t par
   row.counts.bytes += bytes;
 }
 
+bool needs_more_than_head(const Record& record) {
+  const std::vector<Version>& versions = record.versions;
+  return std::any_of(versions.begin(), versions.end(), [&versions](const Version& version) {
+    return has_intent(version) || (is_typed(version.kind) && versions.size() > 1);
+  });
+}
+
 bool has_same_positions(const BucketRow& row, const RowOnDisk& found) {
   if (row.positions.size() != found.positions.size()) return false;
   for (size_t i = 0; i < found.positions.size(); ++i) {
@@ -37,13 +44,16 @@ bool has_same_positions(const BucketRow& row, const RowOnDisk& found) {
 
 bool matches_disk(const RowTable& table, Partition partition, const MemoryDisk& disk) {
   std::map<std::string, RowOnDisk, std::less<>> found;
+  uint64_t unclear = 0;
   const StorageKeyRange range = storage_key_range(partition, partition, table.partitions());
   disk.visit(Family::kData, range.lower, range.upper, [&](std::string_view key, std::string_view bytes) {
     const std::optional<StorageKeyParts> parts = parse_storage_key(key);
     const Result<Record> record = decode_record(bytes);
     CHECK(parts && record.ok());
     add_to_row(*parts, *record, table.partitions(), found[std::string(parts->bucket)]);
+    unclear += needs_more_than_head(*record) ? 1 : 0;
   });
+  if (table.unclear(partition).value_or(unclear) != unclear) return false;
   const NamedRows rows = table.rows_of(partition);
   return rows.size() == found.size() && std::all_of(rows.begin(), rows.end(), [&](const NamedRow& named) {
            const auto row = found.find(named.bucket);
