@@ -89,6 +89,7 @@ nav:
       - docs/internals/overload.md
       - docs/internals/sites.md
       - docs/internals/storage.md
+      - docs/internals/counts.md
       - docs/internals/sweeper.md
       - docs/internals/backup.md
       - docs/internals/loading.md

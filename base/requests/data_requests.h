@@ -132,6 +132,9 @@ struct ClientScan {
   // A key that only a get can decide is listed without a value, even if it is deleted.
   bool lists_cursors = false;
   IndexQuery index = {};
+  // The keys of the page are counted in ClientReply::counted_keys instead of being listed. A node of release
+  // 0.7.0 skips this field and lists them (base/requests/key_count.h).
+  bool counts = false;
 
   // Only the scan of an index, or of one group of an ordered bucket, may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }

@@ -22,6 +22,7 @@
 #include "replication/protocol/index_messages.h"
 #include "replication/protocol/register_messages.h"
 #include "replication/protocol/watch_messages.h"
+#include "storage/buckets/partition_count.h"
 #include "storage/expiry/due_queue.h"
 #include "storage/floor_tail.h"
 #include "storage/hint_store.h"
@@ -272,6 +273,9 @@ struct ReplicaScan {
   uint64_t cut = 0;             // If not zero, the owner reads its pin of this cut, whatever its ring is now.
   uint32_t records_needed = 0;  // as in ScanStep
   SharedSelection selection = {};
+  // If not zero, the owner answers with the counts of the keys that live at this time, in ms since 1970.
+  // `records_max` is then zero, so a member of release 0.7.0 answers with neither counts nor records.
+  uint64_t counts_at_ms = 0;
 };
 
 struct ReplicaScanReply {
@@ -292,12 +296,13 @@ struct ReplicaScanReply {
   std::string last;     // storage key up to which it has looked
   bool at_end = false;  // nothing is left of the partitions asked for
   // As asked: what a partition's floor covers and a record there doesn't hold is superseded at this owner.
-  std::vector<PartitionFloor> floors;  // as of before the walk; in order
-  std::vector<Actor> closed;           // in order
-  bool unaudited = false;              // as in ReplicaGetReply
-  uint64_t cut = 0;                    // The reply is from the pin of this cut.
-  bool selected = false;               // The scan had a selection. Members of release 0.7.0 demand this.
-  std::vector<Token> changed = {};     // as in ScanSlice
+  std::vector<PartitionFloor> floors;       // as of before the walk; in order
+  std::vector<Actor> closed;                // in order
+  bool unaudited = false;                   // as in ReplicaGetReply
+  uint64_t cut = 0;                         // The reply is from the pin of this cut.
+  bool selected = false;                    // The scan had a selection. Members of release 0.7.0 demand this.
+  std::vector<Token> changed = {};          // as in ScanSlice
+  std::vector<PartitionCount> counts = {};  // in order; only of the partitions that need no scan
 };
 
 // To the best owner of its key, once: serve it as its coordinator.

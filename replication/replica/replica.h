@@ -32,6 +32,7 @@
 #include "replication/replica/bucket_limits.h"
 #include "replication/replica/key_step.h"
 #include "replication/replica/replica_change.h"
+#include "replication/replica/replica_counts.h"
 #include "replication/replica/replica_runs.h"
 #include "replication/replica/stamp_rules.h"
 #include "replication/replica/wholeness.h"
@@ -294,6 +295,7 @@ class Replica final : public OwnReplica, private KeyChanges {
   size_t latched_bytes_ = 0;
   Statistics statistics_;
   ReplicaRuns runs_;
+  ReplicaCounts counts_{settings_.self, store_, wholeness_};
   std::unordered_map<uint64_t, Read> reads_;  // by ticket
   std::unordered_map<uint64_t, Scan> scans_;  // by ticket
   std::unordered_map<KeyIdentity, NotedGets> noted_;

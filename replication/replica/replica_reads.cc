@@ -333,6 +333,7 @@ void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
 }
 
 void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& outbox) {
+  if (scan.counts_at_ms != 0) return counts_.on_request(from, scan, ++last_ticket_, outbox);
   Status refusal;
   if (moment.now >= scan.deadline) refusal = unavailable("timed out before it was read");
   const auto lacks = [this](Partition partition) {
@@ -458,6 +459,7 @@ BatchNumber Replica::batch_to_await(const Scan& scan) const {
 }
 
 void Replica::on(SliceRead read, MessageOutbox& outbox) {
+  if (counts_.on_read(read, outbox)) return;
   const auto at = scans_.find(read.ticket);
   if (at == scans_.end()) return;
   Scan scan = std::move(at->second);

@@ -183,6 +183,7 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   message.set_until(scan.until);
   message.set_reverse(scan.reverse);
   message.set_index(scan.index.name);
+  message.set_counts(scan.counts);
   for (const std::string& value : scan.index.equal) message.add_equal(value);
   fill_scope(scan.scope, message);
   if (!scan.exported) return;
@@ -220,6 +221,12 @@ ClientScan body_from(const wire::Scan& message) {
   scan.reverse = message.reverse();
   scan.index = {message.index(), {message.equal().begin(), message.equal().end()}};
   scan.scope = {scope_from(message), message.site()};
+  return scan;
+}
+
+ClientScan scan_or_count_from(const wire::Scan& message) {
+  ClientScan scan = body_from(message);
+  scan.counts = message.counts();
   return scan;
 }
 
@@ -271,7 +278,7 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, const 
   if (request.has_atomic_step()) return step_from(request.atomic_step(), value);
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
-  if (request.has_scan()) return Body(body_from(request.scan()));
+  if (request.has_scan()) return Body(scan_or_count_from(request.scan()));
   if (request.has_range()) return Body(body_from(request.range()));
   if (request.has_index_scan()) return Body(body_from(request.index_scan()));
   if (request.has_selected_export()) return selected_export_from(request.selected_export());

@@ -409,6 +409,7 @@ void WireReplyCodec::encode(const ClientReply& reply, uint64_t request_number, s
         }
       },
       reply.body);
+  if (reply.counted_keys != 0) message.mutable_page()->set_counted_keys(reply.counted_keys);
 
   const size_t message_bytes = message.ByteSizeLong();
   if (kFrameHeaderBytes + message_bytes > kFrameBytesMax || message_bytes + values.bytes() > kReplyBytesMax) {
@@ -440,6 +441,7 @@ Result<ClientReply> WireReplyCodec::decode(const Frame& frame, std::string_view 
   reply.epoch = frame.epoch;
   reply.boot.value = message.boot();
   reply.seen = message.seen();
+  reply.counted_keys = message.page().counted_keys();
   if (!message.outcome().empty()) reply.outcome = message.outcome();
   if (message.status().code() > static_cast<uint32_t>(StatusCode::kOutOfSpace))
     return invalid_argument(cat("a reply with unknown status ", message.status().code()));

@@ -85,6 +85,30 @@ auto* update_in(auto& request) {
   return put == nullptr ? nullptr : std::get_if<EncodedUpdate>(&put->change);
 }
 
+std::string packed_counts(const std::vector<PartitionCount>& counts) {
+  std::string packed;
+  ByteWriter writer(packed);
+  for (const PartitionCount& count : counts) {
+    writer.varint(count.partition);
+    writer.u64(count.hash);
+    writer.varint(count.keys);
+  }
+  return packed;
+}
+
+std::vector<PartitionCount> unpack_counts(std::string_view packed, PeerIncoming& in) {
+  std::vector<PartitionCount> counts;
+  ByteReader reader(packed);
+  while (reader.ok() && !reader.at_end()) {
+    const uint64_t partition = reader.varint();
+    if (partition >= kPartitionsMax || (!counts.empty() && partition <= counts.back().partition))
+      reader.fail();
+    counts.push_back({static_cast<Partition>(partition), reader.u64(), reader.varint()});
+  }
+  if (!reader.ok()) in.fail("counts");
+  return counts;
+}
+
 }  // namespace
 
 // ---- copies
@@ -233,6 +257,7 @@ void fill(const ReplicaScan& scan, peer_wire::ReplicaScan& body) {
   body.set_reverse(scan.bounds.reverse);
   body.set_cut(scan.cut);
   body.set_records_needed(scan.records_needed);
+  body.set_counts_at_ms(scan.counts_at_ms);
   if (scan.selection) body.set_selection(encode_selection(*scan.selection));
 }
 
@@ -250,6 +275,7 @@ ReplicaScan from_body(const peer_wire::ReplicaScan& body, PeerIncoming& in) {
   scan.bounds = {body.lower(), body.upper(), body.reverse()};
   scan.cut = body.cut();
   scan.records_needed = body.records_needed();
+  scan.counts_at_ms = body.counts_at_ms();
   if (body.has_selection()) scan.selection = decode_selection(body.selection());
   if (body.has_selection() && !scan.selection) in.fail("selection");
   return scan;
@@ -267,6 +293,7 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   body.set_cut(reply.cut);
   body.set_selected(reply.selected);
   body.mutable_changed()->Add(reply.changed.begin(), reply.changed.end());
+  if (!reply.counts.empty()) body.set_counts(packed_counts(reply.counts));
   body.set_unaudited(reply.unaudited);
   if (reply.floors.empty()) return;
   ByteWriter writer(*body.mutable_floors());
@@ -294,6 +321,7 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   reply.cut = body.cut();
   reply.selected = body.selected();
   reply.changed.assign(body.changed().begin(), body.changed().end());
+  reply.counts = unpack_counts(body.counts(), in);
   reply.unaudited = body.unaudited();
   ByteReader floors(body.floors());
   if (!floors.at_end()) reply.closed = unpack_actors(floors);

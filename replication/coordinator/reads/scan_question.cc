@@ -124,6 +124,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
   if (!after)
     return invalid_argument(cat("cursor ", display_key(scan.after), " is not one that a scan gave"));
   Status status = check_lengths(scan, *after);
+  if (status.ok() && scan.counts && (scan.values || scan.exported || scan.has_range_options()))
+    status = invalid_argument("a count takes only a bucket, a prefix and a scope");
   if (status.ok() && scan.exported) status = check_export(scan, *scan.exported, *after);
   if (status.ok() && scan.has_range_options())
     status = check_reads_one_group(*bucket, scan.prefix, "from, until or reverse");
@@ -140,7 +142,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
                                  .conflict = conflict_of(*bucket),
                                  .exported = scan.exported,
                                  .scope = *scope,
-                                 .lists_cursors = scan.lists_cursors};
+                                 .lists_cursors = scan.lists_cursors,
+                                 .counts = scan.counts};
   if (names_group(scan.prefix, bucket->separator)) {
     const Token group = view.place(question.bucket, scan.prefix).token;
     question.group = group;

@@ -1,7 +1,9 @@
 #include "replication/coordinator/reads/scan_request.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <span>
 #include <tuple>
 
 #include "base/plants.h"
@@ -10,6 +12,7 @@
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/reads/exported_key.h"
 #include "replication/coordinator/reads/reply_merge.h"
+#include "replication/protocol/arrival.h"
 #include "storage/record/record_codec.h"
 #include "storage/record/storage_key.h"
 #include "storage/scan.h"
@@ -49,6 +52,17 @@ std::string without_foreign_key(const std::string& position, std::string_view bu
   return position.substr(0, sizeof(Token)) + (parts->bucket < bucket ? std::string(bucket) : "\xff");
 }
 
+// Only the join of several versions can be empty, because an update deletes a key with its last entry.
+bool may_be_emptied(const Record& record, uint64_t now_ms) {
+  return record.versions.size() > 1 && type_of(latest_live(record, now_ms)->kind) != ValueType::kString;
+}
+
+struct OwnerListOrder {
+  bool operator()(std::span<const uint16_t> a, std::span<const uint16_t> b) const {
+    return std::lexicographical_compare(a.begin(), a.end(), b.begin(), b.end());
+  }
+};
+
 }  // namespace
 
 // A cursor is some storage key, which begins with its token.
@@ -64,6 +78,7 @@ Partition ScanRequest::present_partition(const RingView& view) const {
 Partition ScanRequest::last_partition(const RingView& view) const {
   const Partition all = view.ring().partitions();
   if (question_.group) return partition_of(*question_.group, all);
+  if (agreed_) return agreed_->end() - 1;
   return question_.exported ? partition_of(question_.exported->last_token, all) : all - 1;
 }
 
@@ -133,12 +148,17 @@ bool ScanRequest::is_past_range(std::string_view position) const {
   return question_.exported && token_at(position) > question_.exported->last_token;
 }
 
-// Adds the partition to what its owners are asked, or says why it can't be read.
-Status ScanRequest::plan(const RingView& view, Partition partition) {
+Status ScanRequest::check_readable(const RingView& view) const {
   if (view.ring().description().has_dropped(question_.bucket))
     return invalid_argument(cat("bucket ", display_key(plain_bucket(question_.bucket)), " was dropped"))
         .with_reason(StatusReason::kNoSuchBucket);
-  if (Status status = check_site_serves(view, question_.scope); !status.ok()) return status;
+  return check_site_serves(view, question_.scope);
+}
+
+// Adds the partition to what its owners are asked, or says why it can't be read.
+Status ScanRequest::plan(const RingView& view, Partition partition) {
+  if (Status status = check_readable(view); !status.ok()) return status;
+  if (agreed_ && agreed_->has(partition)) return {};
   const TokenRange tokens = tokens_of_partition(partition, view.ring().partitions());
   if (selection() != nullptr && !selection()->reads_any_of(tokens.first, tokens.last)) return {};
   ScanOwners found = choose_owners(view, partition);
@@ -192,7 +212,7 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
                 .prefix = question_.prefix,
                 .after = position_,
                 .records_max = static_cast<uint32_t>(records_wanted()),
-                .values = question_.values,
+                .values = question_.values || position_ < values_until_,
                 .deadline = question_.deadline,
                 .bounds = question_.bounds,
                 .cut = question_.cut ? question_.cut->id() : 0,
@@ -201,11 +221,58 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
   return part;
 }
 
-std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingView& view, Time now) {
+// It leaves out a partition that the position lies within.
+AgreedCounts ScanRequest::window_of_counts(const RingView& view) const {
+  const Partition all = view.ring().partitions();
+  const Partition present = present_partition(view);
+  const Partition first = position_ > first_storage_key(present, all) ? present + 1 : present;
+  return {first, std::min(first + kWindowMax, all)};
+}
+
+// A partition with too few owners is left to plan(), which reports it.
+void ScanRequest::plan_counts(const RingView& view, uint64_t now_ms) {
+  const AgreedCounts window = window_of_counts(view);
+  // Most partitions share their list of owners with others, and a choice takes longer than a count.
+  std::map<std::span<const uint16_t>, ScanOwners, OwnerListOrder> choices;
+  for (Partition partition = window.first(); partition < window.end(); ++partition) {
+    const auto [choice, is_new] = choices.try_emplace(view.ring().read_list(partition));
+    if (is_new) choice->second = choose_owners(view, partition);
+    if (!choice->second.suffice()) continue;
+    for (const NodeId node : choice->second.chosen) part_of(node).asked.partitions.push_back(partition);
+  }
+  for (Part& part : parts_) {
+    part.asked.records_max = 0;
+    part.asked.counts_at_ms = std::max<uint64_t>(now_ms, 1);
+  }
+}
+
+void ScanRequest::take_counts(const RingView& view) {
+  agreed_ = window_of_counts(view);
+  for (const Part& part : parts_) agreed_->add(part.asked.partitions, part.reply->counts);
   parts_.clear();
-  awaited_gets_.clear();
   held_bytes_ = 0;
-  round_started_ = now;
+}
+
+void ScanRequest::pass_agreed(const RingView& view) {
+  Partition partition = present_partition(view);
+  if (!agreed_->has(partition)) return;
+  while (agreed_->has(partition + 1)) ++partition;
+  position_ = end_storage_key(partition, view.ring().partitions());
+  at_end_ = position_.empty();
+}
+
+uint64_t ScanRequest::agreed_keys(const RingView& view) const {
+  const Partition reached = at_end_ ? view.ring().partitions() : present_partition(view);
+  return agreed_earlier_ + (agreed_ ? agreed_->keys_before(reached) : 0);
+}
+
+uint64_t ScanRequest::counted_keys(const RingView& view) const {
+  return question_.counts ? page_keys_ + agreed_keys(view) : 0;
+}
+
+void ScanRequest::plan_window(const RingView& view) {
+  if (agreed_) pass_agreed(view);
+  if (at_end_) return;
   const Partition all = view.ring().partitions();
   const Partition first = present_partition(view);
   const bool with_floors = this->with_floors(view);
@@ -223,13 +290,25 @@ std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingV
     position_ = window_end_;
     at_end_ = position_.empty() || is_past_range(position_);
   }
+  for (Part& part : parts_) {
+    part.asked.with_floors = with_floors;
+    part.asked.may_skip_audit = with_floors && !audits_;
+  }
+}
+
+std::vector<std::pair<NodeId, ReplicaScan>> ScanRequest::begin_round(const RingView& view, Moment moment) {
+  parts_.clear();
+  awaited_gets_.clear();
+  held_bytes_ = 0;
+  round_started_ = moment.now;
+  const bool needs_counts = question_.counts && question_.prefix.empty() && !agreed_;
+  if (needs_counts && check_readable(view).ok()) plan_counts(view, milliseconds(moment.wall_now));
+  if (parts_.empty()) plan_window(view);
   std::vector<std::pair<NodeId, ReplicaScan>> asks;
   asks.reserve(parts_.size());
   round_trip_ = Duration::zero();
-  for (Part& part : parts_) {
+  for (const Part& part : parts_) {
     round_trip_ = std::max(round_trip_, view.round_trip(part.node));
-    part.asked.with_floors = with_floors;
-    part.asked.may_skip_audit = with_floors && !audits_;
     asks.emplace_back(part.node, part.asked);
   }
   return asks;
@@ -251,6 +330,12 @@ bool ScanRequest::is_in_order(const ReplicaScanReply& reply) const {
 bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
   const Part* part = find(reply.replica);
   if (part == nullptr || part->reply || reply.status.code() == StatusCode::kStaleEpoch) return false;
+  // A refusal has no counts either. The owner may still be able to scan most of these partitions.
+  if (awaits_counts()) {
+    held_bytes_ += reply.counts.size() * sizeof(PartitionCount);
+    part_of(reply.replica).reply = ReplicaScanReply{.at_end = true, .counts = std::move(reply.counts)};
+    return false;
+  }
   bool has_lost_pin = question_.cut && reply.cut != question_.cut->id();
   if (planted(Plant::kNoEcho)) has_lost_pin = false;
   if (has_lost_pin) {
@@ -259,6 +344,9 @@ bool ScanRequest::on_reply(ReplicaScanReply reply, const RingView& view) {
   }
   if (!reply.status.ok()) {
     failed_.push_back({reply.replica, reply.status.message(), reply.status.code() == StatusCode::kTooLarge});
+    // The other owners may agree where this one has counted nothing.
+    agreed_earlier_ = agreed_keys(view);
+    agreed_.reset();
     return true;
   }
   if (!is_in_order(reply)) {
@@ -486,6 +574,10 @@ bool ScanRequest::must_audit(const Rows& found, const RingView& view, uint64_t n
 }
 
 Status ScanRequest::finish_round(const RingView& view, uint64_t now_ms) {
+  if (awaits_counts()) {
+    take_counts(view);
+    return {};
+  }
   bool is_of_cut = question_.cut != nullptr;
   if (planted(Plant::kExpireByReader)) is_of_cut = false;
   if (is_of_cut) now_ms = question_.cut->moment_ms();
@@ -544,7 +636,8 @@ Status ScanRequest::take_from_far(Rows found, const std::string& horizon,
 }
 
 Status ScanRequest::take(Rows found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
-  if (!question_.exported && entries_.empty()) entries_.reserve(std::min(found.size(), question_.limit));
+  if (!question_.exported && !question_.counts && entries_.empty())
+    entries_.reserve(std::min(found.size(), question_.limit));
   for (ScanRow& row : found) {
     if (is_past_range(row.storage_key)) break;
     if (page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax) {
@@ -554,6 +647,7 @@ Status ScanRequest::take(Rows found, const std::string& horizon, const RingView&
     ++records_seen_;
     const std::string_view storage_key = row.storage_key;
     if (Status status = take_row(std::move(row), view, now_ms); !status.ok()) return status;
+    if (storage_key == values_until_ && !has_values()) return {};
     position_ = storage_key;
   }
   at_end_ = horizon.empty() || is_past_range(horizon);
@@ -621,6 +715,7 @@ Status ScanRequest::take_key(std::string_view storage_key, std::vector<Copy> cop
     return add_exported(*parts, fingerprinted_key(*parts, std::move(record), stored, now_ms));
   if (question_.exported)
     return add_exported(*parts, exported_key(*parts, std::move(record), question_.values, now_ms));
+  if (question_.counts) return count_key(storage_key, record, now_ms);
   return add(*parts, std::move(record), now_ms);
 }
 
@@ -679,9 +774,29 @@ Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t no
   return {};
 }
 
-void ScanRequest::add(ScanEntry entry) {
-  page_bytes_ += bytes_of(entry);
+// If the round lacks the values that this needs, the position stays before the key, and the next has them.
+Status ScanRequest::count_key(std::string_view storage_key, const Record& record, uint64_t now_ms) {
+  if (!record.has_live_value(now_ms)) return {};
+  if (may_be_emptied(record, now_ms)) {
+    if (!has_values()) {
+      values_until_ = storage_key;
+      return {};
+    }
+    const Result<std::optional<Value>> joined = joined_value(record, now_ms);
+    if (!joined.ok()) {
+      return corruption(
+          cat("key ", display_key(parse_storage_key(storage_key)->key), ": ", joined.status().message()));
+    }
+    if (!*joined) return {};
+  }
   ++page_keys_;
+  return {};
+}
+
+void ScanRequest::add(ScanEntry entry) {
+  ++page_keys_;
+  if (question_.counts) return;
+  page_bytes_ += bytes_of(entry);
   entries_.push_back(std::move(entry));
 }
 

@@ -17,6 +17,9 @@
 // An export with a ScanSelection may read all buckets, or only some tokens. A comparison takes one round a
 // page, and returns the tokens that any of the owners has found changed.
 //
+// A count lists no keys. Without a prefix, its first round asks the owners for their counts of kWindowMax
+// partitions, and the later rounds pass over those on which they agree (docs/internals/counts.md).
+//
 // Decides and sends nothing.
 #pragma once
 
@@ -30,6 +33,7 @@
 #include <vector>
 
 #include "replication/coordinator/owner_failures.h"
+#include "replication/coordinator/reads/agreed_counts.h"
 #include "replication/coordinator/reads/scan_owners.h"
 #include "replication/coordinator/reads/scan_rows.h"
 #include "replication/coordinator/reads/scanned_cut.h"
@@ -70,7 +74,8 @@ class ScanRequest {
     bool lists_cursors = false;            // as in ClientScan
     std::shared_ptr<ScannedCut> cut = {};  // It is shared, because the keeper may drop it during the scan.
     std::optional<BucketDescription> quorums =
-        {};  // In a scan of all buckets, it has their strictest r and w.
+        {};               // In a scan of all buckets, it has their strictest r and w.
+    bool counts = false;  // as in ClientScan
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -78,7 +83,7 @@ class ScanRequest {
 
   // Begins a round from the present position: whom to ask for what, without request numbers. None: the
   // partition at the position has too few owners that can be asked; blocked() says why.
-  std::vector<std::pair<NodeId, ReplicaScan>> begin_round(const RingView& view, Time now);
+  std::vector<std::pair<NodeId, ReplicaScan>> begin_round(const RingView& view, Moment moment);
   const Status& blocked() const { return blocked_; }
 
   // True when the round must begin anew, without the owner: it has failed.
@@ -107,7 +112,8 @@ class ScanRequest {
   Status finish_round(const RingView& view, uint64_t now_ms);
   bool page_complete() const { return at_end_ || full_; }
   bool has_progress() const { return position_ != question_.after || at_end_; }
-  ClientReply::Body take_page();  // a ScanPage or an EncodedExport
+  ClientReply::Body take_page();                      // a ScanPage or an EncodedExport
+  uint64_t counted_keys(const RingView& view) const;  // as in ClientReply
 
   size_t held_bytes() const { return held_bytes_; }  // of replies that wait for others
   const Question& question() const { return question_; }
@@ -142,6 +148,14 @@ class ScanRequest {
   size_t records_wanted() const;
   bool is_in_order(const ReplicaScanReply& reply) const;
   bool is_past_range(std::string_view position) const;
+  Status check_readable(const RingView& view) const;
+  bool awaits_counts() const { return !parts_.empty() && parts_.front().asked.counts_at_ms != 0; }
+  AgreedCounts window_of_counts(const RingView& view) const;
+  void plan_counts(const RingView& view, uint64_t now_ms);
+  void take_counts(const RingView& view);
+  void pass_agreed(const RingView& view);
+  uint64_t agreed_keys(const RingView& view) const;  // up to the position
+  void plan_window(const RingView& view);
   Status plan(const RingView& view, Partition partition);
   Part& part_of(NodeId node);
   const Part* find(NodeId node) const;
@@ -170,6 +184,8 @@ class ScanRequest {
   void list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
                    uint64_t now_ms);
   Status add(const StorageKeyParts& parts, Record record, uint64_t now_ms);
+  Status count_key(std::string_view storage_key, const Record& record, uint64_t now_ms);
+  bool has_values() const { return parts_.front().asked.values; }  // in this round
   void add(ScanEntry entry);
   Status add_exported(const StorageKeyParts& parts, const Result<std::optional<ExportedKey>>& exported);
 
@@ -190,6 +206,10 @@ class ScanRequest {
   bool audits_ = false;                         // The owners of the next round must check even large leaves.
   std::map<size_t, std::string> awaited_gets_;  // storage keys, or keys of slots
   std::map<std::string, Record, std::less<>> got_;  // by storage key, for the whole page
+
+  std::optional<AgreedCounts> agreed_;  // Nothing: the owners have yet to be asked.
+  uint64_t agreed_earlier_ = 0;         // keys that were passed before the owners were asked again
+  std::string values_until_;            // A count asks for values until it has taken this storage key.
 
   std::vector<ScanEntry> entries_;
   std::string exported_;        // the encoded keys of an export, in place of `entries_`

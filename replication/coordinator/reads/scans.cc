@@ -19,7 +19,7 @@ const RingView& Scans::view_of(const ScanRequest& scan) const {
 }
 
 void Scans::begin_round(ScanRequest scan, Moment moment, MessageOutbox& outbox) {
-  std::vector<std::pair<NodeId, ReplicaScan>> asks = scan.begin_round(view_of(scan), moment.now);
+  std::vector<std::pair<NodeId, ReplicaScan>> asks = scan.begin_round(view_of(scan), moment);
   if (asks.empty()) {
     Status blocked = scan.has_progress() ? Status() : scan.blocked();
     return finish(std::move(scan), std::move(blocked), moment.now, outbox);
@@ -97,7 +97,10 @@ void Scans::advance(RequestNumber request, ScanRequest& scan, Moment moment, Mes
 void Scans::finish(ScanRequest scan, Status status, Time now, MessageOutbox& outbox) {
   ClientReply reply;
   reply.status = std::move(status);
-  if (reply.status.ok()) reply.body = scan.take_page();
+  if (reply.status.ok()) {
+    reply.counted_keys = scan.counted_keys(view_of(scan));
+    reply.body = scan.take_page();
+  }
   reply.timing = {.read = now - scan.started(), .last_owner = reply.status.ok() ? last_to_answer_ : NodeId()};
   environment_.statistics.count(RequestKind::kScan, reply.status, now - scan.started());
   environment_.answer(scan.requester(), std::move(reply), outbox);

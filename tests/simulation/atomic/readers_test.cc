@@ -82,6 +82,17 @@ TEST_F(AtomicIntents, AreShownByScansOnceCommitted) {
   EXPECT_EQ(scans_and_export(), "g/a=11 g/c=1 | g/a g/c | g/c | k | g/a=11 g/c=1 ");
 }
 
+TEST_F(AtomicIntents, AreCountedOnceCommitted) {
+  hold("n4 apply");
+  EXPECT_EQ(write({Entry::remove("g/b"), Entry::put("k", "v", {.bucket = "plain"})}), Status());
+
+  const Call bank = submit('5', ClientScan{.bucket = "bank", .counts = true});
+  const Call plain = submit('5', ClientScan{.bucket = "plain", .counts = true});
+
+  EXPECT_EQ(reply_to(bank).counted_keys, 1U);
+  EXPECT_EQ(reply_to(plain).counted_keys, 1U);
+}
+
 TEST_F(AtomicIntents, AreNotShownByScansBeforeTheCommit) {
   hold("n4 commit");
   begin('4', atomic(changes()));

@@ -571,5 +571,16 @@ TEST(PeerCodec, GossipGoesOnTheControlChannelAndTheRestOnTheOther) {
   EXPECT_EQ(channel_of(ForwardedReply{}), PeerChannel::kRequests);
 }
 
+TEST(PeerCodec, CountsTravelOnlyInTheOrderOfTheirPartitions) {
+  EXPECT_EQ(sent_through(ReplicaScan{.deadline = kNow, .counts_at_ms = 7}).counts_at_ms, 7U);
+  ReplicaScanReply reply{.replica = {1}, .counts = {{0, 1, 2}, {65535, ~0ULL, 9}}};
+
+  const PartitionCount last = sent_through(reply).counts.at(1);
+  EXPECT_EQ(std::tuple(last.partition, last.hash, last.keys), std::tuple(65535U, ~0ULL, 9U));
+
+  reply.counts.push_back({3});
+  EXPECT_FALSE(decoded(encoded(reply)).ok());
+}
+
 }  // namespace
 }  // namespace ringkv
