@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/requests/key_count.h"
 #include "base/security/missing_role.h"
 #include "base/text.h"
 #include "ports/redis/command_groups.h"
@@ -52,6 +53,7 @@ class WalkJob : public RespJob {
     if (tag != kPageTag) return on_other_reply(run);
     const auto& page = std::get<ScanPage>(reply.body);
     scan_.after = page.after;
+    keys_walked_ += keys_of_page(reply);
     return on_page(run, page);
   }
 
@@ -76,9 +78,11 @@ class WalkJob : public RespJob {
   }
 
   const ClientScan& scan() const { return scan_; }
+  uint64_t keys_walked() const { return keys_walked_; }
 
  private:
   ClientScan scan_;
+  uint64_t keys_walked_ = 0;
   std::optional<Time> deadline_;
 };
 
@@ -152,17 +156,16 @@ class KeysJob final : public WalkJob {
 
 class DbsizeJob final : public WalkJob {
  public:
-  Status start(RespRun& run) override { return begin(run, {.bucket = run.session().selection.bucket()}); }
+  Status start(RespRun& run) override {
+    return begin(run, {.bucket = run.session().selection.bucket(), .counts = true});
+  }
 
  private:
   Status on_page(RespRun& run, const ScanPage& page) override {
-    keys_ += std::ssize(page.entries);
     if (!page.after.empty()) return ask_for_page(run);
-    run.out().integer(keys_);
+    run.out().integer(static_cast<int64_t>(keys_walked()));
     return {};
   }
-
-  int64_t keys_ = 0;
 };
 
 class FlushJob final : public WalkJob {
@@ -267,7 +270,7 @@ RespCommands resp_walk_commands() {
   return {
       {"scan", -2, kRespNoKey, kRespReads, make_scan, "Get a page of the database's keys"},
       {"keys", 2, kRespNoKey, kRespReads, make_keys, "Get the keys that match a pattern"},
-      {"dbsize", 1, kRespNoKey, kRespReads, make_dbsize, "Count the keys, by walking over all of them"},
+      {"dbsize", 1, kRespNoKey, kRespReads, make_dbsize, "Count the keys of the database"},
       {"flushdb", -1, kRespNoKey, kRespWrites, &make_flush<false>, "Delete all keys of the database"},
       {"flushall", -1, kRespNoKey, kRespWrites, &make_flush<true>,
        "Delete all keys of databases 0 to 15 and of this connection's bucket"},

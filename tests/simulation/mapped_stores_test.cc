@@ -131,10 +131,20 @@ TEST_F(MappedStores, DropASmallBucket) {
 TEST_F(MappedStores, CountAndFlushASmallRedisDatabase) {
   RespCaller redis(*this, 1);
 
-  EXPECT_LE(records_read_by([&] { EXPECT_EQ(redis.call({"DBSIZE"}), RespCaller::Lines{":10"}); }),
-            kOfOneWalk);
+  EXPECT_EQ(records_read_by([&] { EXPECT_EQ(redis.call({"DBSIZE"}), RespCaller::Lines{":10"}); }), 0U);
   EXPECT_LE(records_read_by([&] { EXPECT_EQ(redis.call({"FLUSHDB"}), RespCaller::Lines{"+OK"}); }),
             2 * kOfOneWalk);
+}
+
+TEST_F(MappedStores, CountALargeBucketWithoutReadingARecordAlsoAfterAStop) {
+  put_keys("large", 500, /*ttl_ms=*/3'600'000);
+  const auto count = [this] {
+    EXPECT_EQ(ask_at('1', ClientScan{.bucket = "large", .counts = true}).counted_keys, 2000U);
+  };
+
+  EXPECT_EQ(records_read_by(count), 0U);
+  stop_and_start();
+  EXPECT_EQ(records_read_by(count), 0U);
 }
 
 TEST_F(MappedStores, ReportExactSizesWithoutReadingARecord) {
