@@ -136,6 +136,12 @@ struct RequestOptions {
             .index = index};
   }
 
+  CountOptions for_count(std::string_view prefix) const {
+    if (!from.empty() || !until.empty() || !index.name.empty() || !after.empty())
+      refuse(RINGKV_INVALID_ARGUMENT, "a count takes no range, index or cursor; scan the keys instead");
+    return {.bucket = put.bucket, .prefix = std::string(prefix), .timeout = put.timeout, .scope = put.scope};
+  }
+
   WatchOptions for_watch(std::string_view cursor) const {
     WatchOptions watch{.bucket = put.bucket, .after = std::string(cursor), .timeout = put.timeout};
     if (wait) watch.wait = *wait;

@@ -1,4 +1,4 @@
-// Runs a watch or a waiting scan on the caller's thread, in a way that another thread can end.
+// Runs a watch, a count or a waiting scan on the caller's thread, in a way that another thread can end.
 #pragma once
 
 #include <atomic>

@@ -327,7 +327,7 @@ ringkv_code_t ringkv_request_options_set_after(ringkv_request_options_t* options
 // For watches, and for scans of one group (docs/watch.md). The wait is at most 10 minutes, and the timeout
 // counts on top of it. By default a watch waits for 30 seconds, and a scan does not wait.
 ringkv_code_t ringkv_request_options_set_wait(ringkv_request_options_t* options, uint64_t ms);
-// Ends each watch and each waiting scan with these options, now and later, with RINGKV_CANCELLED. The node
+// Ends each watch, count and waiting scan with these options, now and later, with RINGKV_CANCELLED. The node
 // drops the wait too. Any thread may call this function while another one waits. It affects no other call.
 void ringkv_request_options_cancel(ringkv_request_options_t* options);
 
@@ -723,6 +723,11 @@ ringkv_code_t ringkv_scan_next(ringkv_scan_t* scan, const ringkv_entry_t** entry
 // How many more entries ringkv_scan_next returns before it sends a request.
 size_t ringkv_scan_buffered_count(const ringkv_scan_t* scan);
 void ringkv_scan_free(ringkv_scan_t* scan);
+
+// Counts the keys that have this prefix, or all keys if it is empty. The timeout applies to each page. It
+// refuses options with a range, an index or a cursor.
+ringkv_code_t ringkv_count(ringkv_store_t* store, const ringkv_request_options_t* options, const char* prefix,
+                           size_t prefix_size, uint64_t* count, ringkv_error_t** error);
 
 // ---- Calls that don't block
 //

@@ -230,6 +230,14 @@ struct ScanPage {
   std::string after;               // the cursor of the next page; empty: this was the last
 };
 
+struct CountOptions {
+  std::string bucket = {};
+  std::string prefix = {};  // Only the keys that begin with it count. The owners then scan for them.
+  // It applies to each page. A count that has to scan takes a page for about 10,000 keys.
+  std::chrono::milliseconds timeout = kRequestTimeoutDefault;
+  std::optional<Scope> scope = {};
+};
+
 struct WatchOptions {
   std::string bucket = {};
   std::string after = {};  // the cursor of an earlier result; empty: the watch answers at once
@@ -243,7 +251,7 @@ struct WatchResult {
   std::string after;     // The cursor of this state. It works at every node, also after restarts.
 };
 
-// Ends a watch or a waiting scan early. Destroying the handle does not.
+// Ends a watch, a waiting scan or a count early. Destroying the handle does not.
 class WaitHandle {
  public:
   WaitHandle() = default;
@@ -408,6 +416,9 @@ class Store {
   Result<PutReceipt> remove(std::string_view key, const PutOptions& options = {});
   Result<bool> exists(std::string_view key, const GetOptions& options = {});
   Result<ScanPage> scan(const ScanOptions& options = {});
+  // Returns how many keys a scan with values would list. Like a scan, it is not a snapshot. Without a prefix,
+  // it reads records only where the owners differ or keys have just expired (docs/clients.md#counting-keys).
+  Result<uint64_t> count(const CountOptions& options = {});
 
   // Answers as soon as the key differs from the cursor, or when the wait has ended (docs/watch.md). The
   // answer is the present state, so quick writes may be merged. It never goes back in time.
@@ -473,7 +484,8 @@ class Store {
            Callback<PutReceipt> done);
   void get(std::string_view key, const GetOptions& options, Callback<GetResult> done);
   void remove(std::string_view key, const PutOptions& options, Callback<PutReceipt> done);
-  WaitHandle scan(const ScanOptions& options, Callback<ScanPage> done);  // Only a wait can be cancelled.
+  WaitHandle scan(const ScanOptions& options, Callback<ScanPage> done);    // Only a wait can be cancelled.
+  WaitHandle count(const CountOptions& options, Callback<uint64_t> done);  // It is cancelled between pages.
   WaitHandle watch(std::string_view key, const WatchOptions& options, Callback<WatchResult> done);
   WaitHandle watch_group(const GroupWatchOptions& options, Callback<GroupChanges> done);
   WaitHandle mirror(const MirrorOptions& options, Callback<Mirror> done);

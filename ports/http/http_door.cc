@@ -12,6 +12,7 @@
 #include "ports/http/admin/site_routes.h"
 #include "ports/http/keys/atomic_route.h"
 #include "ports/http/keys/batch_route.h"
+#include "ports/http/keys/count_route.h"
 #include "ports/http/keys/group_sample_route.h"
 #include "ports/http/keys/key_operations.h"
 #include "ports/http/keys/key_routes.h"
@@ -35,6 +36,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
   add_group_sample_route(routes(), ring, node.clock);
   const auto operations = std::make_shared<KeyOperations>(node.random, std::move(ring));
   add_key_routes(routes(), operations, node.budget);
+  add_count_route(routes(), node.clock);
   add_watch_route(routes(), node.budget);
   add_batch_route(routes(), operations, node.clock, node.budget);
   add_update_route(routes(), operations);

@@ -88,8 +88,8 @@ class Dict(MutableMapping[str, Any]):
     """A mapping from str to JSON values that any number of threads and processes can use at once.
 
     `ringkv.open_dict` and `Store.as_dict` return one. Each read returns a copy, so `db[key]["n"] += 1` changes nothing:
-    use `modify`. A tuple comes back as a list. A key is not empty. Iteration has no order and is not a snapshot, and
-    `len` reads all keys. Copy the dict with `dict(db.items())`, because `dict(db)` gets each key by itself.
+    use `modify`. A tuple comes back as a list. A key is not empty. Iteration has no order and is not a snapshot.
+    Copy the dict with `dict(db.items())`, because `dict(db)` gets each key by itself.
 
     `setdefault`, `pop`, `popitem`, `modify` and `del` are atomic. After a conflict they try again until the timeout,
     and then raise ConditionFailedError. A write that raises UnknownOutcomeError may have happened.
@@ -124,7 +124,7 @@ class Dict(MutableMapping[str, Any]):
         return map(_name_of, self._scan(keys_only=True))
 
     def __len__(self) -> int:
-        return sum(1 for _ in self._scan(keys_only=True))
+        return self.store.count(bucket=self.bucket, timeout=self._timeout)
 
     def __bool__(self) -> bool:
         return any(True for _ in self._scan(keys_only=True, page_size=1))

@@ -144,6 +144,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "scan": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "scan_next": (c_int, c_void_p, *_OUTPUTS),
     "scan_buffered_count": (c_size_t, c_void_p),
+    "count": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "mirror_open": (c_int, *_REQUEST, *_BYTES, *_OUTPUTS),
     "mirror_get": (c_int, c_void_p, *_BYTES, *_OUTPUTS),
     "mirror_entries": (c_int, c_void_p, *_OUTPUTS),

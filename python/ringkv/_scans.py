@@ -1,4 +1,4 @@
-"""Begins a scan, and reads its entries."""
+"""Begins a scan, and reads or counts its entries."""
 from __future__ import annotations
 
 import ctypes
@@ -64,3 +64,9 @@ def next_entry_of(scan: Handle) -> ScanEntry | None:
     entry = ctypes.c_void_p()
     call(lib.ringkv_scan_next, scan, ctypes.byref(entry))
     return None if entry.value is None else scan_entry_of(entry.value)
+
+
+def count_keys(store: Handle, options: Handle, prefix: bytes) -> int:
+    count = ctypes.c_uint64()
+    call(lib.ringkv_count, store, options, prefix, len(prefix), ctypes.byref(count))
+    return count.value

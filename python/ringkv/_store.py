@@ -23,7 +23,7 @@ from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
                        update_result_of)
-from ._scans import ScanRequest, bound_of, next_entry_of
+from ._scans import ScanRequest, bound_of, count_keys, next_entry_of
 from ._sites import Site, list_sites
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
 from ._transact import Transaction, transact
@@ -110,7 +110,7 @@ class Store(Addresses):
     ttl: the value expires after this duration, which must be longer than 0.
     if_revision: in a consistent bucket, write only if the key has this revision, or else raise ConditionFailedError.
         0 means that the key must be absent.
-    timeout: the limit for one key, or for one page of a scan. The default is 5 seconds.
+    timeout: the limit for one key, or for one page of a scan or a count. The default is 5 seconds.
     """
 
     __module__ = "ringkv"
@@ -299,6 +299,18 @@ class Store(Addresses):
         if follow:
             return RangeFeed(self, self._handle, request, wait)
         return self._entries_of(request.begin(self._handle, request.options()))
+
+    def count(self, prefix: Key = b"", *, bucket: str | None = None, scope: Scope | None = None,
+              timeout: Duration | None = None) -> int:
+        """Returns the number of keys that have this prefix. Like a scan, it is not a snapshot.
+
+        The nodes know the number for a whole bucket without reading its keys. With a prefix, they scan for them.
+        """
+        wanted, options = key_of(prefix, "the prefix"), _request(bucket=bucket, scope=scope, timeout=timeout)
+        try:
+            return wait_for(lambda: count_keys(self._handle, options, wanted))
+        finally:
+            lib.ringkv_request_options_cancel(options)  # After Ctrl-C, the count must not go on in the background.
 
     def watch(self, key: Key, *, bucket: str | None = None, after: str | None = None, wait: Duration | None = None,
               timeout: Duration | None = None) -> Feed[WatchResult]:

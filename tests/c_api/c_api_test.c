@@ -228,6 +228,16 @@ static void test_scan_walks_all_pages(ringkv_store_t* store) {
   OK(ringkv_scan_next(scan, &entry, &error));
   REQUIRE(entry == NULL);
   ringkv_scan_free(scan);
+
+  uint64_t count = 0;
+  OK(ringkv_count(store, NULL, BYTES("s:"), &count, &error));
+  REQUIRE(count == 10);
+  options = ringkv_request_options_create();
+  ringkv_request_options_cancel(options);
+  FAILS(ringkv_count(store, options, NULL, 0, &count, &error), RINGKV_CANCELLED, "cancelled");
+  OK(ringkv_request_options_set_range(options, BYTES("s:1"), NULL, 0));
+  FAILS(ringkv_count(store, options, NULL, 0, &count, &error), RINGKV_INVALID_ARGUMENT, "no range");
+  ringkv_request_options_free(options);
 }
 
 static void test_waits(ringkv_store_t* store) {

@@ -44,6 +44,15 @@ class Calls(TestCase):
         self.assertIn(db.values(**cart), ([b"bcd"], [b"cbd"]))
 
     @with_each(CLIENTS)
+    def test_a_bucket_and_a_prefix_are_counted(self, db):
+        bucket = f"{db.client}-counted"
+        done(self.nodes[0], "bucket", "create", bucket)
+        db("put_many", items=[{"key": key, "value": b""} for key in (b"\xffa", b"\xffb", b"c")], bucket=bucket)
+        self.assertEqual([db("count", bucket=bucket), db("count", prefix=b"\xff", bucket=bucket)], [3, 2])
+        with self.assert_error("INVALID_ARGUMENT", outcome="failed", reason="NO_SUCH_BUCKET"):
+            db("count", bucket="none")
+
+    @with_each(CLIENTS)
     def test_a_false_condition_names_the_revision(self, db):
         revision = db("put", key=b"name", value=b"a", if_revision=0)["revision"]
         self.assertEqual(db("get", key=b"name")["revision"], revision)

@@ -56,6 +56,13 @@ class Upgrade(unittest.TestCase):
             self.check_nothing_is_lost(cluster)
             self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch + 1)  # It has the standard features.
 
+    def test_a_count_is_right_at_every_node_throughout_the_upgrade(self):
+        with VersionedCluster([self.old] * 3) as cluster:
+            load(cluster["n1"], BEFORE.items())
+            for upgraded in cluster.live():
+                cluster.restart(upgraded, NEW)
+                self.assertEqual([node.json("count")["count"] for node in cluster.live()], [len(BEFORE)] * 3)
+
     def test_the_first_update_works_at_both_releases_while_a_member_is_down(self):
         with VersionedCluster([self.old] * 3) as cluster:
             load(cluster["n1"], [("k", "v")])

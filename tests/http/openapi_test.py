@@ -125,6 +125,8 @@ class Answers(unittest.TestCase):
             self.check(200, "PUT", "/v1/kv/k?w=3&ttl=1h", value, {"Ringkv-Context": "none"})
         self.check(409, "GET", "/v1/kv/k")
         self.check(200, "GET", "/v1/keys")
+        self.check(200, "GET", "/v1/count")
+        self.check(200, "GET", "/v1/count?prefix=k&paged=true")
         self.check(200, "POST", "/v1/batch", json={"ops": [
             {"op": "put", "key": "b", "value_b64": "dg==", "ttl": "1h", "context": "none"}, {"op": "get", "key": "b"},
             {"op": "delete", "key": "b"}, {"op": "get", "key": "b"}]})

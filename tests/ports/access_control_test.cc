@@ -117,7 +117,7 @@ std::map<std::string, RoleSet> roles_by_route() {
   add(readers, {"GET /v1/kv", "GET /v1/kv/{key}", "GET /v1/buckets/{bucket}/kv/{key}", "GET /v1/keys",
                 "GET /v1/explain", "GET /v1/explain/{key}", "GET /v1/hot", "GET /v1/local",
                 "GET /v1/local/{key}", "GET /v1/watch", "GET /v1/watch/{key}", "POST /v1/batch",
-                "POST /v1/atomic", "POST /v1/watch-group", "GET /v1/groups"});
+                "POST /v1/atomic", "POST /v1/watch-group", "GET /v1/groups", "GET /v1/count"});
   add({"write", "write:b", "write:other", "write:*", "admin"},
       {"PUT /v1/kv", "PUT /v1/kv/{key}", "DELETE /v1/kv", "DELETE /v1/kv/{key}",
        "PUT /v1/buckets/{bucket}/kv/{key}", "DELETE /v1/buckets/{bucket}/kv/{key}", "POST /v1/update"});

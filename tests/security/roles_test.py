@@ -268,6 +268,7 @@ class Waits(unittest.TestCase):
                 self.assertEqual(kvctl_as(token, "--bucket", "chat", *words).returncode, code, (role, words))
             self.assertEqual(ask(token, "POST", "/v1/watch-group?bucket=chat", '{"prefix": "a/"}').status, status)
             self.assertEqual(ask(token, "GET", "/v1/groups?bucket=chat").status, status)
+            self.assertEqual(ask(token, "GET", "/v1/count?bucket=chat").status, status)
             for target in self.targets:
                 for wait in ("0s", "10ms"):
                     self.assertEqual(ask(token, "GET", f"{target}&wait={wait}").status, status, (role, target))

@@ -24,6 +24,7 @@ export const SCAN: Names<options.ScanOptions> = {
   ...CALL, start: true, until: true, reverse: true, keysOnly: true, pageSize: true, scope: true, limit: true,
   after: true, follow: true, index: true, equal: true,
 };
+export const COUNT: Names<options.CountOptions> = { ...CALL, scope: true };
 export const WATCH: Names<options.WatchOptions> = { ...CALL, after: true };
 export const LOCK: Names<options.LockOptions> = { ...CALL, lease: true, wait: true, owner: true };
 export const BUCKET: Names<options.BucketOptions> = {

@@ -18,7 +18,7 @@ export interface CredentialsOptions extends Omit<ConnectOptions, "token" | "ca">
 
 export interface CallOptions {
   bucket?: string;
-  /** Milliseconds for the call with all its tries. Scans, watches and locks apply it to each request. */
+  /** Milliseconds for the call with all its tries. Scans, counts, watches and locks apply it to each request. */
   timeout?: number;
   /** Ends the call with the code CANCELLED. A write that has been sent then has an unknown outcome. */
   signal?: AbortSignal;
@@ -109,6 +109,10 @@ export interface ScanOptions<Bound = Bytes> extends CallOptions {
   after?: string;
   /** Waits for keys above the last one, and outlasts an outage as a watch does. */
   follow?: boolean;
+  scope?: Scope;
+}
+
+export interface CountOptions extends CallOptions {
   scope?: Scope;
 }
 

@@ -2,6 +2,7 @@ import { atomic, type AtomicEntry, type EntryResult } from "./atomic";
 import { getMany, putMany } from "./batch";
 import { Call } from "./call";
 import { Cluster } from "./cluster";
+import { count } from "./count";
 import { base64, type Bytes, bytesOf, decimal, duration, inRange, type Integer, optional } from "./encoding";
 import { Endpoint } from "./endpoint";
 import { FailedError, type RingkvError } from "./errors";
@@ -14,9 +15,9 @@ import { type Modifier, modify, Turns } from "./modify";
 import { Operation } from "./operations";
 import * as names from "./option-names";
 import type {
-  AtomicOptions, BucketChange, BucketOptions, CallOptions, ConnectOptions, DeleteOptions, GetOptions, IndexValue,
-  LockOptions, ModifyOptions, PutItem, PutManyOptions, PutOptions, ScanOptions, UpdateOptions, WatchOptions,
-  WriteOptions,
+  AtomicOptions, BucketChange, BucketOptions, CallOptions, ConnectOptions, CountOptions, DeleteOptions, GetOptions,
+  IndexValue, LockOptions, ModifyOptions, PutItem, PutManyOptions, PutOptions, ScanOptions, UpdateOptions,
+  WatchOptions, WriteOptions,
 } from "./options";
 import { type Entry, type Receipt, receiptOf, type UpdateResult, type WatchedEntry } from "./results";
 import { scan, type Scan } from "./scan";
@@ -131,6 +132,11 @@ export class Store {
    */
   scan(prefix: Bytes = "", options: ScanOptions<Bytes | IndexValue> = {}): Scan {
     return scan(this.#cluster, this.#call(options, names.SCAN), prefix, options);
+  }
+
+  /** Counts the keys with a prefix. The nodes know the number for a whole bucket, and scan for a prefix. */
+  async count(prefix: Bytes = "", options: CountOptions = {}): Promise<number> {
+    return count(this.#cluster, this.#call(options, names.COUNT), prefix, options);
   }
 
   /**

@@ -72,18 +72,6 @@ void handle_write(KeyOperations& operations, const HttpCallPtr& call) {
   operations.write(*call, std::move(put), timeout, responder_of(call));
 }
 
-// A cursor is a position in the order of tokens, and ends with a key that may be too long for a URL. The
-// shorter position lies just behind that key. It passes another key only if both have the same 64-bit token.
-std::string cursor_for_url(const std::string& cursor) {
-  constexpr size_t kPositionBytesMax = size_t{2} << 10;
-  std::string position = from_base64(cursor).value_or("");
-  if (position.size() <= kPositionBytesMax) return url_safe_base64(cursor);
-  // The search ends at the zero byte in front of the key, if not before.
-  position.resize(position.find_last_not_of('\xff', kPositionBytesMax - 1) + 1);
-  position.back() = static_cast<char>(position.back() + 1);
-  return url_safe_base64(base64(position));
-}
-
 // These options of the request shape the answer.
 struct PageForm {
   bool with_values = false;
@@ -167,6 +155,18 @@ void handle_scan(const HttpCallPtr& call, DoorBudget& budget) {
 }
 
 }  // namespace
+
+// A cursor is a position in the order of tokens, and ends with a key that may be too long for a URL. The
+// shorter position lies just behind that key. It passes another key only if both have the same 64-bit token.
+std::string cursor_for_url(const std::string& cursor) {
+  constexpr size_t kPositionBytesMax = size_t{2} << 10;
+  std::string position = from_base64(cursor).value_or("");
+  if (position.size() <= kPositionBytesMax) return url_safe_base64(cursor);
+  // The search ends at the zero byte in front of the key, if not before.
+  position.resize(position.find_last_not_of('\xff', kPositionBytesMax - 1) + 1);
+  position.back() = static_cast<char>(position.back() + 1);
+  return url_safe_base64(base64(position));
+}
 
 void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations,
                     DoorBudget& budget) {

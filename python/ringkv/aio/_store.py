@@ -15,7 +15,7 @@ from .._errors import Error
 from .._indexes import IndexValue
 from .._library import Handle, call, lib
 from .._results import GetResult, Receipt, ScanEntry
-from .._scans import ScanRequest, bound_of
+from .._scans import ScanRequest, bound_of, count_keys
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
 from ._attempts import Attempts, timeout_of
 from ._batch import run_batch
@@ -111,6 +111,14 @@ class Store(Requests, Addresses):
         if follow:
             return RangeFeed(self._queue, self._handle, request, wait)
         return walk(self._queue, request.begin(self._handle, request.options()))
+
+    async def count(self, prefix: Key = b"", *, bucket: str | None = None, scope: Scope | None = None,
+                    timeout: Duration | None = None) -> int:
+        prefix, options = key_of(prefix, "the prefix"), _request(bucket=bucket, scope=scope, timeout=timeout)
+        try:
+            return await asyncio.to_thread(count_keys, self._handle, options, prefix)
+        finally:
+            lib.ringkv_request_options_cancel(options)
 
     async def mirror(self, prefix: Key, *, bucket: str | None = None, timeout: Duration | None = None) -> Mirror:
         prefix, options = key_of(prefix, "a prefix"), _request(bucket=bucket, timeout=timeout)

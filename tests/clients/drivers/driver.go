@@ -320,6 +320,8 @@ func (r request) call(ctx context.Context) (any, error) {
 		return nil, db.DropBucket(ctx, r.Name)
 	case "get":
 		return got(db.Get(ctx, key, opts...))
+	case "count":
+		return db.Count(ctx, string(r.Prefix), opts...)
 	case "get_many":
 		return batch(db.GetMany(ctx, each(r.Keys, func(key blob) string { return string(key) }), opts...), got), nil
 	case "put_many":

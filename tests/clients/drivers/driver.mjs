@@ -117,6 +117,7 @@ const calls = {
     if (request.action === "throw") throw new Error("the function's own error");
   }, options),
   runs: () => runs,
+  count: ({ prefix }, options) => db.count(bytes(prefix), options),
   scan: async (request, options) => (await calls.scan_part(request, options)).entries,
   async scan_part({ prefix, leave_after }, options) {
     const scan = db.scan(bytes(prefix), options);

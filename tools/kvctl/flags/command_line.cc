@@ -18,17 +18,17 @@ struct VerbGroup {
 
 // --help lists the verbs in this order.
 std::vector<VerbGroup> verb_groups() {
-  return {
-      {"Read and write keys",
-       {add_put, add_get, add_delete, add_increment, add_atomic, add_exists, add_scan, add_watch, add_lock}},
-      {"Manage buckets, export and import", {add_buckets, add_indexes, add_dump, add_load}},
-      {"Back up and restore", {add_backup, add_restore}},
-      {"Check the cluster", {add_status, add_ring, add_stats, add_hot, add_slow, add_wait}},
-      {"Inspect replication", {add_key_inspection, add_replication_reports}},
-      {"Add, remove and replace nodes and sites", {add_plan, add_sites, add_throttle}},
-      {"Repair and clean up", {add_maintenance, add_tasks}},
-      {"Secure the cluster", {add_secret, add_tokens, add_join_tokens, add_tls, add_whoami}},
-      {"Test failures", {add_faults}}};
+  return {{"Read and write keys",
+           {add_put, add_get, add_delete, add_increment, add_atomic, add_exists, add_scan, add_count,
+            add_watch, add_lock}},
+          {"Manage buckets, export and import", {add_buckets, add_indexes, add_dump, add_load}},
+          {"Back up and restore", {add_backup, add_restore}},
+          {"Check the cluster", {add_status, add_ring, add_stats, add_hot, add_slow, add_wait}},
+          {"Inspect replication", {add_key_inspection, add_replication_reports}},
+          {"Add, remove and replace nodes and sites", {add_plan, add_sites, add_throttle}},
+          {"Repair and clean up", {add_maintenance, add_tasks}},
+          {"Secure the cluster", {add_secret, add_tokens, add_join_tokens, add_tls, add_whoami}},
+          {"Test failures", {add_faults}}};
 }
 
 Guidance kvctl_guidance(const std::vector<HelpGroup>& groups) {

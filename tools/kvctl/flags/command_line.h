@@ -102,6 +102,7 @@ void add_increment(CommandLine& line);
 void add_atomic(CommandLine& line);
 void add_exists(CommandLine& line);
 void add_scan(CommandLine& line);
+void add_count(CommandLine& line);
 void add_watch(CommandLine& line);
 void add_lock(CommandLine& line);
 void add_buckets(CommandLine& line);
