@@ -66,6 +66,16 @@ ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, ui
   return set(options, __func__, [&](auto& to) { to.r = answers; });
 }
 
+ringkv_code_t ringkv_request_options_set_entries(ringkv_request_options_t* options, size_t count,
+                                                 const char* const* names, const size_t* name_sizes) {
+  return set(options, __func__, [&](auto& to) {
+    if (count > 0 && (names == nullptr || name_sizes == nullptr))
+      refuse(RINGKV_INVALID_ARGUMENT, "names and name_sizes must not be NULL");
+    to.entries.clear();
+    for (size_t i = 0; i < count; ++i) to.entries.emplace_back(bytes_from(names[i], name_sizes[i], "a name"));
+  });
+}
+
 ringkv_code_t ringkv_request_options_set_w(ringkv_request_options_t* options, uint32_t acknowledgements) {
   return set(options, __func__, [&](auto& to) { to.put.w = acknowledgements; });
 }

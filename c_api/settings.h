@@ -116,7 +116,7 @@ inline std::optional<Context> context_from(const char* data, size_t size) {
 // The options of all kinds of request together.
 struct RequestOptions {
   GetOptions for_get() const {
-    return {.bucket = put.bucket, .r = r, .timeout = put.timeout, .scope = put.scope};
+    return {.bucket = put.bucket, .r = r, .timeout = put.timeout, .scope = put.scope, .entries = entries};
   }
 
   ScanOptions for_scan(std::string_view prefix) const {
@@ -204,7 +204,8 @@ struct RequestOptions {
   bool reverse = false;
   std::optional<std::chrono::milliseconds> wait;  // Watches and scans have different defaults.
   IndexQuery index;
-  std::string after;  // for scans
+  std::string after;                 // for scans
+  std::vector<std::string> entries;  // for gets
 };
 
 // Unlike the C++ options, these have no default node.

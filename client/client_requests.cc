@@ -24,7 +24,9 @@ Duration time_needed_under_overload(const ClientRequest& write, Duration since_l
   return since_last_try < fifth ? fifth : std::min<Duration>(write.timeout / 2, std::chrono::seconds(4));
 }
 
-size_t bytes_of(const ClientRequest& request) {
+size_t counted_bytes_of(const ClientRequest& request) {
+  if (const auto* get = std::get_if<ClientGet>(&request.body); get != nullptr && !get->entries.empty())
+    return bytes_of(*get);
   const auto* put = std::get_if<ClientPut>(&request.body);
   return put == nullptr ? 0 : payload_of(put->change).size() + put->key.size();
 }
@@ -58,7 +60,7 @@ Status ClientRequests::check(const ClientRequest& request) const {
         cat(subject_of(request), users_requests_,
             " requests are under way in this client, which is its limit; wait for some to finish"));
   }
-  if (request_bytes_ + bytes_of(request) > kClientRequestBytesMax) {
+  if (request_bytes_ + counted_bytes_of(request) > kClientRequestBytesMax) {
     return overloaded(cat(subject_of(request), "requests under way in this client already hold ",
                           human_bytes(request_bytes_), "; wait for some to finish"));
   }
@@ -101,7 +103,7 @@ void ClientRequests::ask(ClientLink* link, ClientRequest::Body body, Duration ti
 
 void ClientRequests::take(Request&& request) {
   request.deadline = clock_.now() + request.request.timeout;
-  request.bytes = bytes_of(request.request);
+  request.bytes = counted_bytes_of(request.request);
   request_bytes_ += request.bytes;
   users_requests_ += request.own ? 0 : 1;
   const Number number = requests_.add([this] { return ++last_number_; }, std::move(request));

@@ -14,7 +14,6 @@ ringkv_local_names(base/ring/ring_description.cc format_of kNameBytesMax read_fl
 ringkv_local_names(client/api/admin/cluster_reports.cc names_of)
 ringkv_local_names(client/api/calls/seen_contexts.cc joined)
 ringkv_local_names(client/api/keys/batch.cc answer_bytes_of)
-ringkv_local_names(client/client_requests.cc bytes_of)
 ringkv_local_names(gossip/acceptor.cc kFormat)
 ringkv_local_names(gossip/health_table.cc contains)
 ringkv_local_names(gossip/older_copy.cc kFormat)

@@ -25,8 +25,6 @@ bool reads_or_writes_keys(const ClientRequest& request) {
          std::holds_alternative<ClientScan>(request.body) || holds_body<ClientCut>(request.body);
 }
 
-size_t bytes_of(const ClientGet& get) { return get.bucket.size() + get.key.size(); }
-
 std::string subject_of(const ClientGet& get) { return cat("key ", display_key(get.key)); }
 std::string subject_of(const ClientScan&) { return "the page"; }
 
@@ -105,6 +103,10 @@ void NodeRequests::route(const Requester& requester, ClientRequest&& request) {
       ring.find_bucket(put->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*put));
   auto* get = std::get_if<ClientGet>(&request.body);
+  if (get != nullptr && !get->entries.empty()) {
+    if (Status status = check_entry_names(*get); !status.ok())
+      return replies_.answer(requester, std::move(status));
+  }
   if (get != nullptr && ring.open && ring.find_bucket(get->bucket) != nullptr)
     return life_.on_request(life_.arrival(requester, deadline), std::move(*get));
   if (first_members_.lacks_majority(ring) && reads_or_writes_keys(request)) {

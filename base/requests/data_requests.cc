@@ -19,6 +19,23 @@ size_t bytes_of(const ClientPut& put) {
   return put.key.size() + payload_of(put.change).size() + (put.context ? put.context->size() : 0);
 }
 
+size_t bytes_of(const ClientGet& get) {
+  size_t bytes = get.bucket.size() + get.key.size() + get.seen.size();
+  for (const std::string& name : get.entries) bytes += sizeof(std::string) + name.size();
+  return bytes;
+}
+
+Status check_entry_names(const ClientGet& get) {
+  if (get.entries.empty()) return {};
+  if (!get.values) return invalid_argument("exists takes no entries; get them instead");
+  size_t bytes = 0;
+  for (const std::string& name : get.entries) bytes += name.size();
+  if (get.entries.size() <= kGetEntriesMax && bytes <= kGetEntriesBytesMax) return {};
+  return too_large(cat("key ", display_key(get.key), ": the get names ", get.entries.size(), " entries with ",
+                       bytes, " bytes; at most ", kGetEntriesMax, " with ", human_bytes(kGetEntriesBytesMax),
+                       " are allowed, so split it or get the whole key"));
+}
+
 size_t bytes_of(const ClientScan& scan) {
   size_t of_index = scan.index.name.size();
   for (const std::string& value : scan.index.equal) of_index += sizeof(std::string) + value.size();

@@ -104,6 +104,12 @@ struct ClientGet {
       .name = "get", .effect = Effect::kRead, .role = Role::kRead, .served_by = ServedBy::kCoordinator};
 };
 
+// Returns the bytes of memory that a get holds while it waits.
+size_t bytes_of(const ClientGet& get);
+
+// Checks ClientGet::entries, which is as in GetOptions. Clients and nodes refuse with the same words.
+Status check_entry_names(const ClientGet& get);
+
 // The part of ExportOptions that a scan doesn't have.
 struct ExportRange {
   uint64_t first_token = 0;

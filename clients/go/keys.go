@@ -19,9 +19,22 @@ func checkWritable(key string) *Error {
 		KeyBytesMax, len(key))
 }
 
+// Entries makes a get return only those of these fields of a hash or members of a set that exist.
+// It takes 1 to 1,000 names. A key of another type gives ErrWrongType.
+func Entries(names ...string) Option {
+	if len(names) == 0 {
+		return Option{"Entries", "", invalid("Entries needs at least one name")}
+	}
+	encoded := make([]string, len(names))
+	for i, name := range names {
+		encoded[i] = inQuery(name)
+	}
+	return Option{"Entries", "", &encoded} // A slice would make options incomparable.
+}
+
 // Get reads a key. An absent key is no error: its entry has no values.
 func (s *Store) Get(ctx context.Context, key string, opts ...Option) (Entry, error) {
-	if err := checkOptions("Get", opts, "R Scope"); err != nil {
+	if err := checkOptions("Get", opts, "R Scope Entries"); err != nil {
 		return Entry{}, err
 	}
 	read, err := s.get(ctx, key, opts)

@@ -131,6 +131,8 @@ func newRequest(kind requestKind, method, path string, opts options, result any)
 		case o.name == "Index":
 			r.query.Set("index", o.value.(indexQuery).name)
 			r.query.Set("equal", o.value.(indexQuery).equal)
+		case o.name == "Entries":
+			r.query["entry_b64"] = *o.value.(*[]string)
 		case text == "":
 			r.query.Del(o.parameter)
 		case o.parameter != "":

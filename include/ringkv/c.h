@@ -279,6 +279,11 @@ ringkv_code_t ringkv_request_options_set_timeout(ringkv_request_options_t* optio
 ringkv_code_t ringkv_request_options_set_scope(ringkv_request_options_t* options, int scope);
 // For reads and modify.
 ringkv_code_t ringkv_request_options_set_r(ringkv_request_options_t* options, uint32_t answers);
+// For gets, which then return only those of these fields of a hash or members of a set that exist. A key of
+// another type gives RINGKV_REASON_WRONG_TYPE. There may be 1,000 names with 1 MiB in all, and a `count` of 0
+// unsets them. ringkv_exists refuses this option.
+ringkv_code_t ringkv_request_options_set_entries(ringkv_request_options_t* options, size_t count,
+                                                 const char* const* names, const size_t* name_sizes);
 // For writes, updates and modify. An update takes no ttl, because its operations set the expiry.
 ringkv_code_t ringkv_request_options_set_w(ringkv_request_options_t* options, uint32_t acknowledgements);
 ringkv_code_t ringkv_request_options_set_durability(ringkv_request_options_t* options, int durability);

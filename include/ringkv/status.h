@@ -39,7 +39,7 @@ std::string_view name_of(StatusCode code);
 // of the client and peer protocols.
 enum class StatusReason : uint8_t {
   kNone = 0,
-  kWrongType = 1,           // An operation of an update does not fit the type of the key's value.
+  kWrongType = 1,           // An update, or a get of entries, does not fit the type of the key's value.
   kNoSuchBucket = 2,        // The request names a bucket that does not exist.
   kUpdatesUnsupported = 3,  // No error has this reason. The number is reserved.
   kMemberNotProved = 4,     // A cluster with TLS refuses a node that has not proved which member it is.

@@ -48,6 +48,8 @@ namespace ringkv {
 inline constexpr size_t kKeyBytesMax = 65'535;
 inline constexpr size_t kOrderedKeyBytesMax = 1024;  // in an ordered bucket
 inline constexpr size_t kValueBytesMax = size_t{16} << 20;
+inline constexpr size_t kGetEntriesMax = 1000;                  // names in GetOptions::entries
+inline constexpr size_t kGetEntriesBytesMax = size_t{1} << 20;  // of those names together
 inline constexpr std::chrono::milliseconds kRequestTimeoutDefault{5000};
 inline constexpr std::chrono::milliseconds kWaitDefault{30'000};  // of a watch
 inline constexpr std::chrono::milliseconds kWaitMax{600'000};     // of a watch or a scan
@@ -112,6 +114,9 @@ struct GetOptions {
   uint32_t r = 0;  // answers; 0: the bucket's default
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   std::optional<Scope> scope = {};
+  // If it names fields of a hash or members of a set, the result has only those of them that exist. A key of
+  // another type gives INVALID_ARGUMENT with StatusReason::kWrongType. Store::exists refuses this option.
+  std::vector<std::string> entries = {};
 };
 
 // One acknowledgement of a put: which node, how safe, and for whom where it only holds a hint.

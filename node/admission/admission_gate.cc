@@ -119,7 +119,7 @@ AdmissionGate::Tracked& AdmissionGate::track(const RequestTicket& ticket, const 
       tracked.note.set_entries(entries);
     }
   } else if (const auto* get = std::get_if<ClientGet>(&request.body)) {
-    describe(*get, "get", get->key, get->bucket.size() + get->key.size() + get->seen.size());
+    describe(*get, "get", get->key, bytes_of(*get));
   } else {
     const auto& scan = std::get<ClientScan>(request.body);
     describe(scan, "scan", scan.prefix, bytes_of(scan));

@@ -33,7 +33,7 @@ size_t forwarded_hash_of(std::string_view bucket, std::string_view key) {
 }  // namespace
 
 std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
-  if (get.r > 1 || get.joined || !check_key(get.key).ok()) return std::nullopt;
+  if (get.r > 1 || get.joined || !get.entries.empty() || !check_key(get.key).ok()) return std::nullopt;
   Stripe& stripe = stripes_[number_of_this_thread() % kStripes];
   const std::lock_guard lock(stripe.mutex);
   if (snapshot_ == nullptr) return std::nullopt;

@@ -17,6 +17,8 @@ Result<std::string> form_decoded(std::string_view text) {
   return percent_decoded(with_blanks);
 }
 
+bool is_list_parameter(std::string_view name) { return name == "entry" || name == "entry_b64"; }
+
 }  // namespace
 
 Result<std::string> percent_decoded(std::string_view text) {
@@ -45,7 +47,8 @@ Result<Parameters> Parameters::parse(std::string_view query, const std::vector<s
     Result<std::string> name = form_decoded(encoded_name);
     if (!name.ok()) return name.status();
     if (Status status = check_known_name("parameter", *name, known); !status.ok()) return status;
-    if (parameters.text(*name)) return invalid_argument(cat("the parameter ", *name, " is given twice"));
+    if (!is_list_parameter(*name) && parameters.text(*name))
+      return invalid_argument(cat("the parameter ", *name, " is given twice"));
     Result<std::string> value = form_decoded(pair.substr(std::min(encoded_name.size() + 1, pair.size())));
     if (!value.ok()) return value.status();
     parameters.values_.emplace_back(*std::move(name), *std::move(value));
@@ -62,10 +65,13 @@ std::optional<std::string> Parameters::text(std::string_view name) const {
 
 std::optional<std::string> Parameters::base64(std::string_view name) {
   std::optional<std::string> value = text(name);
-  if (!value) return std::nullopt;
-  std::replace(value->begin(), value->end(), ' ', '+');  // It was a plus of the standard alphabet.
-  std::optional<std::string> decoded = from_any_base64(*value);
-  if (!decoded) return refuse(name, cat(display_key(*value), " isn't base64"));
+  return value ? from_base64_value(name, *std::move(value)) : std::nullopt;
+}
+
+std::optional<std::string> Parameters::from_base64_value(std::string_view name, std::string value) {
+  std::replace(value.begin(), value.end(), ' ', '+');  // It was a plus of the standard alphabet.
+  std::optional<std::string> decoded = from_any_base64(value);
+  if (!decoded) return refuse(name, cat(display_key(value), " isn't base64"));
   return decoded;
 }
 
@@ -74,6 +80,16 @@ std::optional<std::string> Parameters::bytes(const std::string& name) {
   std::optional<std::string> decoded = base64(name + "_b64");
   if (plain && decoded) return refuse(name, cat("it can't be combined with ", name, "_b64"));
   return plain ? plain : decoded;
+}
+
+std::vector<std::string> Parameters::list_of_bytes(const std::string& name) {
+  std::vector<std::string> list;
+  for (const auto& [given, value] : values_) {
+    if (!given.starts_with(name)) continue;
+    if (given == name) list.push_back(value);
+    if (given == name + "_b64") list.push_back(from_base64_value(given, value).value_or(""));
+  }
+  return list;
 }
 
 std::optional<uint64_t> Parameters::number(std::string_view name, uint64_t least, uint64_t most) {

@@ -20,7 +20,8 @@ Result<std::string> percent_decoded(std::string_view text);
 // reads all its parameters and then checks once.
 class Parameters {
  public:
-  // Refuses a parameter that is unknown or given twice. A plus stands for a blank, as in HTML forms.
+  // Refuses a parameter that is unknown, or that is given twice and is no list. A plus stands for a blank, as
+  // in HTML forms.
   static Result<Parameters> parse(std::string_view query, const std::vector<std::string>& known);
   void add(std::string name, std::string value) { values_.emplace_back(std::move(name), std::move(value)); }
 
@@ -28,6 +29,8 @@ class Parameters {
   std::optional<std::string> base64(std::string_view name);
   // Returns the parameter NAME, or the decoded value of its base64 form NAME_b64.
   std::optional<std::string> bytes(const std::string& name);
+  // The same for a list, which repeats its parameter and may mix both forms.
+  std::vector<std::string> list_of_bytes(const std::string& name);
   std::optional<uint64_t> number(std::string_view name, uint64_t least, uint64_t most);
   // The duration must be greater than zero. It has the same syntax as in kvctl.
   std::optional<std::chrono::milliseconds> duration(std::string_view name);
@@ -40,6 +43,7 @@ class Parameters {
   const Status& status() const { return status_; }
 
  private:
+  std::optional<std::string> from_base64_value(std::string_view name, std::string value);
   std::nullopt_t refuse(std::string_view name, std::string_view why);
 
   std::vector<std::pair<std::string, std::string>> values_;

@@ -3,8 +3,8 @@ from __future__ import annotations
 
 import operator
 import os
-from collections.abc import Iterable
-from ctypes import c_char_p, c_double, c_int, c_uint32
+from collections.abc import Iterable, Sequence
+from ctypes import c_char_p, c_double, c_int, c_size_t, c_uint32
 from datetime import timedelta
 from typing import Any, Literal, Union, get_args
 
@@ -41,6 +41,20 @@ def bytes_of(name: str, value: object, expected: str = "bytes") -> bytes:
 
 def key_of(key: object, name: str = "a key") -> bytes:
     return key.encode() if isinstance(key, str) else bytes_of(name, key, "str or bytes")
+
+
+def arrays_of(strings: Sequence[bytes]) -> tuple[int, object, object]:
+    """Returns the count, the pointers and the sizes. The array of pointers keeps the strings alive."""
+    return len(strings), (c_char_p * len(strings))(*strings), (c_size_t * len(strings))(*map(len, strings))
+
+
+def entry_names_of(entries: object) -> list[bytes]:
+    """The C API takes an empty list for the whole value, which a caller with no names to look for doesn't want."""
+    if isinstance(entries, (str, bytes, bytearray, memoryview)) or not isinstance(entries, Iterable):
+        raise _wrong_type("entries", "a list of names", entries)
+    if not (names := [key_of(name, "a name in entries") for name in entries]):
+        raise ValueError("entries is empty; name at least one, or pass None to get the whole value")
+    return names
 
 
 def without_nul(name: str, string: bytes) -> bytes:
@@ -119,6 +133,8 @@ def set_options(options: Handle, **values: object) -> Handle:
         if name == "context":
             context = bytes_of(name, value)
             setter(options, context, len(context))
+        elif name == "entries":
+            setter(options, *arrays_of(entry_names_of(value)))
         elif name in ("separator", "prefix"):
             key = key_of(value, name)
             setter(options, key, len(key))

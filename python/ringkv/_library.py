@@ -69,6 +69,7 @@ SIGNATURES: dict[str, tuple[Any, ...]] = {
     "request_options_set_context": (c_int, c_void_p, *_BYTES),
     "request_options_set_range": (c_int, c_void_p, *_BYTES, *_BYTES),
     "request_options_add_equal": (c_int, c_void_p, *_BYTES),
+    "request_options_set_entries": (c_int, c_void_p, c_size_t, c_void_p, c_void_p),
     "request_options_cancel": (None, c_void_p),
     "bucket_options_set_separator": (c_int, c_void_p, *_BYTES),
     "bucket_options_add_index": (c_int, c_void_p, c_char_p, c_size_t, c_void_p),

@@ -6,8 +6,8 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
-from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, bytes_of, key_of,
-                         options_of, signed_of, string_of)
+from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, arrays_of,
+                         bytes_of, key_of, options_of, signed_of, string_of)
 from ._atomic import Entry, atomic_of, atomic_results_of
 from ._backups import Backup, Restore, create_backup, restore_backup
 from ._dict import Dict
@@ -40,11 +40,6 @@ def keys_of(keys: Iterable[Key]) -> list[bytes]:
     if isinstance(keys, (str, bytes, bytearray, memoryview)):
         raise TypeError("get_many takes several keys; use get for a single one")
     return [key_of(key) for key in keys]
-
-
-def _key_arrays(keys: Sequence[bytes]) -> tuple[int, object, object]:
-    """Returns the count, the pointers and the sizes. The array of pointers keeps the keys alive."""
-    return len(keys), (ctypes.c_char_p * len(keys))(*keys), (ctypes.c_size_t * len(keys))(*map(len, keys))
 
 
 def put_items_of(items: Mapping[Any, Bytes] | Iterable[PutItem]) -> Iterator[tuple[bytes, bytes, bytes | None]]:
@@ -121,10 +116,14 @@ class Store(Addresses):
         self._handle = lifetime.handle
 
     def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
-            timeout: Duration | None = None) -> GetResult:
-        """Reads a key. If it does not exist, the result has no values."""
+            timeout: Duration | None = None, entries: Iterable[Key] | None = None) -> GetResult:
+        """Reads a key. If it does not exist, the result has no values.
+
+        `entries` names up to 1,000 fields of a hash or members of a set. The result then has only those of them that
+        exist. A key of another type raises FailedError with Reason.WRONG_TYPE.
+        """
         key = key_of(key)
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
+        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout, entries=entries)
         return get_result_of(call_for("entry", lib.ringkv_get, self._handle, options, key, len(key)))
 
     def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
@@ -236,10 +235,11 @@ class Store(Addresses):
         return transact(self._handle, _request(bucket=bucket, timeout=timeout), function)
 
     def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
-                 scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
+                 scope: Scope | None = None, timeout: Duration | None = None,
+                 entries: Iterable[Key] | None = None) -> list[GetResult | Error]:
         """Reads many keys with many requests in flight. Returns a result or an exception for each key, in order."""
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
-        results = call_for("results", lib.ringkv_get_many, self._handle, options, *_key_arrays(keys_of(keys)))
+        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout, entries=entries)
+        results = call_for("results", lib.ringkv_get_many, self._handle, options, *arrays_of(keys_of(keys)))
         return results_of(results, lib.ringkv_results_entry, get_result_of)
 
     def put_many(self, items: Mapping[str, Bytes] | Mapping[bytes, Bytes] | Iterable[PutItem], *,
@@ -474,7 +474,7 @@ class Store(Addresses):
         raise TypeError("a ringkv.Store cannot be copied or pickled; call ringkv.connect in the other process")
 
     def _delete_many(self, keys: Sequence[bytes], *, bucket: str, timeout: Duration | None) -> None:
-        call(lib.ringkv_delete_many, self._handle, _request(bucket=bucket, timeout=timeout), *_key_arrays(keys))
+        call(lib.ringkv_delete_many, self._handle, _request(bucket=bucket, timeout=timeout), *arrays_of(keys))
 
     def _entries_of(self, scan: Handle) -> Iterator[ScanEntry]:
         """As a method, this generator keeps the store alive."""

@@ -76,6 +76,20 @@ class Calls(TestCase):
         self.assertEqual(db("increment", key=b"negative", amount=1 - 2**63), str(1 - 2**63))
 
     @with_each(CLIENTS)
+    def test_a_get_returns_only_the_named_fields(self, db):
+        db("update", key=b"some", operations=[{"op": "hash_set", "field": name, "value": b"v"}
+                                              for name in (ALL_BYTES, b"", b"other")])
+        self.assertEqual(db("get", key=b"some", names=[b"", b"absent", ALL_BYTES])["fields"],
+                         {"": "76", ALL_BYTES.hex(): "76"})
+        entry = db("get", key=b"some", names=[b"absent"])
+        self.assertEqual((entry["type"], values_of(entry)), ("hash", [b"{}"]))
+        with self.assert_error("INVALID_ARGUMENT", outcome="failed"):
+            db("get", key=b"some", names=[])
+        db("put", key=b"some", value=b"v")
+        with self.assert_error("INVALID_ARGUMENT", "WRONG_TYPE", outcome="failed"):
+            db("get", key=b"some", names=[b"a"])
+
+    @with_each(CLIENTS)
     def test_updates_change_strings_hashes_and_sets(self, db):
         self.assertEqual(db("update", key=b"hash", operations=[
             {"op": "hash_set", "field": b"__proto__", "value": ALL_BYTES},

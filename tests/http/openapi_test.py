@@ -173,6 +173,8 @@ class Answers(unittest.TestCase):
             self.check(200, "POST", "/v1/update",
                        json={"key": key, "keep_going": True, "ops": [{"op": "incr"}, {"op": "read"}]})
         self.check(200, "GET", "/v1/kv/hash")
+        self.check(200, "GET", "/v1/kv/hash?entry=absent&entry_b64=Zg&format=json")
+        self.check(409, "GET", "/v1/kv/counter?entry=f")
         self.check(400, "GET", "/v1/kv/set")
         self.check(200, "POST", "/v1/update", json={"key": "words", "ops": [{"op": "sadd", "member": "a"}]})
         self.check(200, "GET", "/v1/kv/words")

@@ -105,6 +105,7 @@ int run_get(Session& session, const GetVerb& verb) {
   if (!r.ok()) return fail(r.status());
   GetOptions options = session.get_options();
   options.r = *r;
+  options.entries = verb.entries;
   const Result<GetResult> result = session.store().get(verb.key, options);
   if (!result.ok()) return fail(result.status());
   if (session.target().json) {
@@ -271,13 +272,18 @@ void add_get(CommandLine& line) {
       "values (siblings), the exit code is 6; --json prints them all, with the context. A hash or set "
       "is printed as JSON, and needs --json if it has bytes that are not UTF-8. In a consistent bucket, "
       "--json also prints the key's revision.",
-      "kvctl get greeting --json");
+      "kvctl get greeting --json\n"
+      "kvctl get cart:ada --entry milk --entry eggs");
   add_words(get, {key_word()});
+  add_repeated_flag(get, "--entry",
+                    "Print only this field of a hash or member of a set, if it exists. Repeat it for more")
+      ->type_name("NAME");
   add_replica_count(get, "--r", asked.r,
                     "Replicas that must answer (default: the bucket's setting, normally a quorum)");
   line.add_scope_flag(get);
   line.when_given(get, [&]() -> Verb {
     asked.key = line.words(get)[0];
+    asked.entries = repeated_values(get, "--entry");
     return {&run_get, asked, {.works_on_keys = true}};
   });
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "ringkv/store.h"
 
@@ -38,6 +39,7 @@ struct IncrementVerb {
 struct GetVerb {
   std::string key;
   uint32_t r = 0;
+  std::vector<std::string> entries;
 };
 
 struct DeleteVerb {

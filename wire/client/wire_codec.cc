@@ -160,6 +160,7 @@ void fill(const ClientGet& get, wire::ClientRequest& request) {
   message.set_without_values(!get.values);
   if (!get.seen.empty()) message.set_seen(get.seen);
   message.set_is_of_restore(get.is_of_restore);
+  for (const std::string& name : get.entries) message.add_entries(name);
   fill_scope(get.scope, message);
 }
 
@@ -170,7 +171,8 @@ ClientGet body_from(const wire::Get& message) {
           .values = !message.without_values(),
           .seen = message.seen(),
           .scope = {scope_from(message), message.site()},
-          .is_of_restore = message.is_of_restore()};
+          .is_of_restore = message.is_of_restore(),
+          .entries = {message.entries().begin(), message.entries().end()}};
 }
 
 void fill_scan(const ClientScan& scan, wire::Scan& message) {

@@ -12,6 +12,7 @@ namespace {
 
 size_t bytes_held_by(const ClientRequest& request) {
   if (const auto* put = std::get_if<ClientPut>(&request.body)) return bytes_of(*put);
+  if (const auto* get = std::get_if<ClientGet>(&request.body)) return bytes_of(*get);
   const std::string* key = key_of(request);
   return key == nullptr ? 0 : key->size();
 }

@@ -9,6 +9,7 @@
 #include "client/api/keys/atomic_reply.h"
 #include "client/api/keys/batch.h"
 #include "client/api/keys/modify.h"
+#include "client/api/keys/named_entries.h"
 #include "client/api/keys/update_reply.h"
 
 namespace ringkv {
@@ -74,13 +75,15 @@ Result<ClientRequest> atomic_request(const std::vector<AtomicEntry>& entries, co
       {.bucket = put->bucket, .operation_id = options.operation_id, .timeout = options.timeout});
 }
 
-ClientRequest get_request(std::string_view key, const GetOptions& options, bool values) {
-  return {ClientGet{.bucket = options.bucket,
-                    .key = std::string(key),
-                    .r = options.r,
-                    .values = values,
-                    .scope = {options.scope}},
-          timeout_from(options.timeout)};
+Result<ClientRequest> get_request(std::string_view key, const GetOptions& options, bool values) {
+  ClientGet get{.bucket = options.bucket,
+                .key = std::string(key),
+                .r = options.r,
+                .values = values,
+                .scope = {options.scope},
+                .entries = options.entries};
+  if (Status status = check_entry_names(get); !status.ok()) return status;
+  return ClientRequest{std::move(get), timeout_from(options.timeout)};
 }
 
 // A negative wait becomes too long a one, which check_wait() refuses.
@@ -137,7 +140,13 @@ void Store::remove(std::string_view key, const PutOptions& options, Callback<Put
 }
 
 void Store::get(std::string_view key, const GetOptions& options, Callback<GetResult> done) {
-  submit(get_request(key, options, true),
+  Result<ClientRequest> request = get_request(key, options, true);
+  if (!request.ok()) return done(request.status());
+  if (!options.entries.empty()) {
+    done = [key = std::string(key), names = options.entries, caller = std::move(done)](
+               Result<GetResult> result) { caller(with_named_entries(std::move(result), key, names)); };
+  }
+  submit(*std::move(request),
          [done = std::move(done)](ClientReply reply) { done(result_from<GetResult>(std::move(reply))); });
 }
 
@@ -199,13 +208,19 @@ Result<PutReceipt> Store::remove(std::string_view key, const PutOptions& options
 }
 
 Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
-  return result_from<GetResult>(await_reply(
-      *this, [&](auto done) { submit(awaited(get_request(key, options, true)), std::move(done)); }));
+  Result<ClientRequest> request = get_request(key, options, true);
+  if (!request.ok()) return request.status();
+  return with_named_entries(
+      result_from<GetResult>(
+          await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); })),
+      key, options.entries);
 }
 
 Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
-  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(await_reply(
-      *this, [&](auto done) { submit(awaited(get_request(key, options, false)), std::move(done)); }));
+  Result<ClientRequest> request = get_request(key, options, false);
+  if (!request.ok()) return request.status();
+  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
   if (!answer.ok()) return answer.status();
   return answer->found;
 }

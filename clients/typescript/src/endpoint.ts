@@ -19,7 +19,8 @@ const IDLE_MS = 30_000;
 export interface Request {
   method: "GET" | "PUT" | "POST" | "PATCH" | "DELETE";
   path: string;
-  query?: Record<string, string | number | boolean | undefined>;
+  /** An array repeats its parameter. */
+  query?: Record<string, string | string[] | number | boolean | undefined>;
   headers?: Record<string, string | undefined>;
   /** A string is sent as JSON. */
   body?: Buffer | string;
@@ -146,7 +147,8 @@ export class Endpoint {
   #optionsOf(request: Request): http.RequestOptions {
     const query = [];
     for (const [name, value] of Object.entries(request.query ?? {})) {
-      if (value !== undefined) query.push(`${name}=${encodeURIComponent(value)}`);
+      if (value === undefined) continue;
+      for (const each of [value].flat()) query.push(`${name}=${encodeURIComponent(each)}`);
     }
     const headers: Record<string, string> = {};
     for (const [name, value] of Object.entries(request.headers ?? {})) {

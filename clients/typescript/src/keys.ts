@@ -18,8 +18,15 @@ interface WatchJson extends EntryJson {
   after: string;
 }
 
-export async function get(cluster: Cluster, call: Call, key: Bytes, { r, scope }: GetOptions = {}): Promise<Entry> {
-  return new Entry(await getJson(cluster, call, key, { query: { r, scope } }));
+/** No names would ask for the whole value, which a caller with no names to look for doesn't want. */
+function entryNames(option: string, names: readonly Bytes[]): string[] {
+  if (!Array.isArray(names) || names.length === 0) throw new TypeError(`${option} must be an array with a name`);
+  return Array.from(names, (name: Bytes) => base64url(`a name in ${option}`, name));
+}
+
+export async function get(cluster: Cluster, call: Call, key: Bytes, options: GetOptions = {}): Promise<Entry> {
+  const query = { r: options.r, scope: options.scope, entry_b64: optional(entryNames, "entries", options.entries) };
+  return new Entry(await getJson(cluster, call, key, { query }));
 }
 
 /** The result has a revision only if the bucket is consistent. */

@@ -8,7 +8,7 @@ export type Names<T> = Record<keyof T, true>;
 export const CONNECT: Names<options.ConnectOptions> = { token: true, ca: true, bucket: true, timeout: true };
 export const CREDENTIALS: Names<options.CredentialsOptions> = { urls: true, bucket: true, timeout: true };
 export const CALL: Names<options.CallOptions> = { bucket: true, timeout: true, signal: true };
-export const GET: Names<options.GetOptions> = { ...CALL, r: true, scope: true };
+export const GET: Names<options.GetOptions> = { ...CALL, r: true, scope: true, entries: true };
 export const ATOMIC: Names<options.AtomicOptions> = { ...CALL, operationId: true };
 export const WRITE: Names<options.WriteOptions> =
   { ...ATOMIC, ifRevision: true, w: true, durability: true, primary: true, scope: true };
@@ -16,7 +16,7 @@ export const DELETE: Names<options.DeleteOptions> = { ...WRITE, context: true };
 export const PUT: Names<options.PutOptions> = { ...DELETE, ttl: true };
 export const UPDATE: Names<options.UpdateOptions> = { ...WRITE, keepGoing: true };
 export const MODIFY: Names<options.ModifyOptions> =
-  { ...GET, w: true, durability: true, primary: true, ttl: true, attempts: true };
+  { ...CALL, r: true, scope: true, w: true, durability: true, primary: true, ttl: true, attempts: true };
 export const PUT_MANY: Names<options.PutManyOptions> =
   { ...CALL, w: true, durability: true, primary: true, scope: true, ttl: true };
 export const PUT_ITEM: Names<options.PutItem> = { key: true, value: true, context: true, ifRevision: true, ttl: true };

@@ -31,6 +31,11 @@ export interface GetOptions extends CallOptions {
   /** Replicas that must answer. */
   r?: number;
   scope?: Scope;
+  /**
+   * Names up to 1,000 fields of a hash or members of a set. The entry then has only those of them that exist.
+   * A key of another type gives the code WRONG_TYPE.
+   */
+  entries?: readonly Bytes[];
 }
 
 export interface AtomicOptions extends CallOptions {
@@ -75,7 +80,8 @@ export interface UpdateOptions extends WriteOptions {
   keepGoing?: boolean;
 }
 
-export interface ModifyOptions extends GetOptions, Pick<PutOptions, "w" | "durability" | "primary" | "ttl"> {
+export interface ModifyOptions
+  extends Omit<GetOptions, "entries">, Pick<PutOptions, "w" | "durability" | "primary" | "ttl"> {
   /** How often the function may run. By default, only the timeout limits that. */
   attempts?: number;
 }

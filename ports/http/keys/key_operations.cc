@@ -118,8 +118,7 @@ HttpResponse wrong_type_response(const Status& status) {
 }
 
 HttpResponse failed_write_response(const ClientPut& named, const Status& status, Boot answered_by) {
-  HttpResponse response =
-      status.reason() == StatusReason::kWrongType ? wrong_type_response(status) : key_error_response(status);
+  HttpResponse response = key_error_response(status);
   if (!status.operation_id().empty()) {
     response.headers.push_back({"Ringkv-Operation-Id", status.operation_id()});
   } else if (const Boot boot = named.first_tried ? named.first_tried : answered_by) {
@@ -260,6 +259,7 @@ ClientGet read_settings_of(Parameters& parameters) {
 }
 
 HttpResponse key_error_response(const Status& status) {
+  if (status.reason() == StatusReason::kWrongType) return wrong_type_response(status);
   if (status.code() != StatusCode::kNotFound) return error_response(status);
   const Status invalid = invalid_argument(status.message()).with_reason(status.reason());
   return error_response(status.index() ? invalid.with_index(*status.index()) : invalid);

@@ -28,6 +28,7 @@ KeyOperations::Respond responder_of(const HttpCallPtr& call) {
 void handle_get(const HttpCallPtr& call) {
   Result<std::string> key = key_of_call(*call);
   ClientGet get = read_settings_of(call->parameters);
+  get.entries = call->parameters.list_of_bytes("entry");
   const bool as_json = call->parameters.choice("format", {"raw", "json"}) == 1;
   const std::optional<size_t> value_bytes = value_bytes_of(call->parameters);
   const Duration timeout = call->timeout();
@@ -181,7 +182,7 @@ void add_key_routes(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& op
     routes.add({.method = "GET",
                 .path = path,
                 .role = Role::kRead,
-                .parameters = with({"r", "format", "value_bytes"}),
+                .parameters = with({"r", "format", "value_bytes", "entry", "entry_b64"}),
                 .handle = handle_get});
     routes.add({.method = "PUT",
                 .path = path,

@@ -20,8 +20,9 @@ class Requests:
         self._queue = Queue(blocking)
 
     async def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
-                  timeout: Duration | None = None) -> GetResult:
-        return get_result_of(await self._get_entry(key, bucket=bucket, r=r, scope=scope, timeout=timeout))
+                  timeout: Duration | None = None, entries: Iterable[Key] | None = None) -> GetResult:
+        entry = await self._get_entry(key, bucket=bucket, r=r, scope=scope, timeout=timeout, entries=entries)
+        return get_result_of(entry)
 
     async def _get_entry(self, key: Key, **settings: object) -> Handle:
         options, key = _request(**settings), key_of(key)

@@ -8,8 +8,8 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Itera
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from .. import _backups, _opening
-from .._arguments import (Bytes, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, key_of, options_of,
-                          signed_of)
+from .._arguments import (Bytes, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, entry_names_of, key_of,
+                          options_of, signed_of)
 from .._backups import Backup, Restore
 from .._errors import Error
 from .._indexes import IndexValue
@@ -71,8 +71,10 @@ class Store(Requests, Addresses):
         return await transact(self, function, bucket, Attempts(timeout))
 
     async def get_many(self, keys: Iterable[Key], *, bucket: str | None = None, r: int | None = None,
-                       scope: Scope | None = None, timeout: Duration | None = None) -> list[GetResult | Error]:
-        get, wanted = functools.partial(self.get, bucket=bucket, r=r, scope=scope, timeout=timeout), keys_of(keys)
+                       scope: Scope | None = None, timeout: Duration | None = None,
+                       entries: Iterable[Key] | None = None) -> list[GetResult | Error]:
+        names, wanted = None if entries is None else entry_names_of(entries), keys_of(keys)
+        get = functools.partial(self.get, bucket=bucket, r=r, scope=scope, timeout=timeout, entries=names)
         return await run_batch(wanted, lambda index: get(wanted[index]), timeout_of(timeout))
 
     async def put_many(self, items: Mapping[str, Bytes] | Mapping[bytes, Bytes] | Iterable[PutItem], *,

@@ -39,7 +39,7 @@ type request struct {
 	Addresses                               []string
 	Key, Value, Prefix, Member              blob
 	Field, Start, Until                     *blob
-	Keys                                    []blob
+	Keys, Names                             []blob
 	Bucket, Context, After, Owner           *string
 	Operations, Entries, Items              []request
 	Attempts, Limit                         *int
@@ -134,6 +134,9 @@ func (r request) options() []ringkv.Option {
 	opts = add(opts, r.Index, func(name string) ringkv.Option { return ringkv.Index(name, each(r.Equal, indexValue)...) })
 	opts = add(opts, r.StartValue, func(value any) ringkv.Option { return ringkv.StartValue(indexValue(value)) })
 	opts = add(opts, r.UntilValue, func(value any) ringkv.Option { return ringkv.UntilValue(indexValue(value)) })
+	if r.Names != nil {
+		opts = append(opts, ringkv.Entries(each(r.Names, func(name blob) string { return string(name) })...))
+	}
 	if r.Reverse {
 		opts = append(opts, ringkv.Reverse())
 	}

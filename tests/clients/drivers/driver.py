@@ -99,6 +99,9 @@ class Calls:
     async def drop_bucket(self, bucket=None, **options):
         await self.db.drop_bucket(**options)
 
+    async def get(self, names=None, **options):
+        return await self.db.get(entries=names and [bytes.fromhex(name) for name in names], **options)
+
     async def increment(self, **options):
         return str(await self.db.increment(**options))
 

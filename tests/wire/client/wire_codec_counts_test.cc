@@ -1,4 +1,4 @@
-// Tests the fields that counts add to the client protocol.
+// Tests the fields that counts and the gets of entries add to the client protocol.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -30,6 +30,14 @@ TEST(CountsOnTheWire, APageKeepsItsCountAndItsCursor) {
 
   EXPECT_EQ(reply->counted_keys, ~0ULL);
   EXPECT_EQ(std::get<ScanPage>(reply->body).after, "next");
+}
+
+TEST(EntriesOnTheWire, AGetKeepsTheLongestListOfNames) {
+  ClientGet get{.key = "k"};
+  get.entries.assign(kGetEntriesMax, std::string(kGetEntriesBytesMax / kGetEntriesMax, '\xff'));
+  get.entries.front().clear();
+
+  EXPECT_EQ(after_the_wire(get).entries, get.entries);
 }
 
 }  // namespace
