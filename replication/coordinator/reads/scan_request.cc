@@ -212,7 +212,7 @@ ScanRequest::Part& ScanRequest::part_of(NodeId node) {
                 .prefix = question_.prefix,
                 .after = position_,
                 .records_max = static_cast<uint32_t>(records_wanted()),
-                .values = question_.values || position_ < values_until_,
+                .values = question_.values || question_.bounds.is_ahead(values_until_, position_),
                 .deadline = question_.deadline,
                 .bounds = question_.bounds,
                 .cut = question_.cut ? question_.cut->id() : 0,
@@ -715,7 +715,11 @@ Status ScanRequest::take_key(std::string_view storage_key, std::vector<Copy> cop
     return add_exported(*parts, fingerprinted_key(*parts, std::move(record), stored, now_ms));
   if (question_.exported)
     return add_exported(*parts, exported_key(*parts, std::move(record), question_.values, now_ms));
-  if (question_.counts) return count_key(storage_key, record, now_ms);
+  // The position then stays before the key, and the next round has the values.
+  if (!has_values() && record.has_live_value(now_ms) && may_be_emptied(record, now_ms)) {
+    values_until_ = storage_key;
+    return {};
+  }
   return add(*parts, std::move(record), now_ms);
 }
 
@@ -750,7 +754,6 @@ Status ScanRequest::add_exported(const StorageKeyParts& parts,
   return {};
 }
 
-// Without values, a hash or set is listed even if the join of its siblings is empty.
 Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t now_ms) {
   if (!record.has_live_value(now_ms)) return {};
   ScanEntry entry{std::string(parts.key), {}, first_expiry_of(record, now_ms)};
@@ -769,27 +772,12 @@ Status ScanRequest::add(const StorageKeyParts& parts, Record record, uint64_t no
     entry.entries = std::move((*joined)->entries);
   } else if (question_.values) {
     entry.values = live_values(std::move(record), now_ms);
+  } else if (may_be_emptied(record, now_ms)) {
+    // A key with a damaged state is listed, so that it can be found and deleted.
+    const Result<std::optional<TypedState>> joined = joined_state(record, now_ms);
+    if (joined.ok() && !(*joined)->exists()) return {};
   }
   add(std::move(entry));
-  return {};
-}
-
-// If the round lacks the values that this needs, the position stays before the key, and the next has them.
-Status ScanRequest::count_key(std::string_view storage_key, const Record& record, uint64_t now_ms) {
-  if (!record.has_live_value(now_ms)) return {};
-  if (may_be_emptied(record, now_ms)) {
-    if (!has_values()) {
-      values_until_ = storage_key;
-      return {};
-    }
-    const Result<std::optional<Value>> joined = joined_value(record, now_ms);
-    if (!joined.ok()) {
-      return corruption(
-          cat("key ", display_key(parse_storage_key(storage_key)->key), ": ", joined.status().message()));
-    }
-    if (!*joined) return {};
-  }
-  ++page_keys_;
   return {};
 }
 

@@ -184,7 +184,6 @@ class ScanRequest {
   void list_cursor(std::string_view storage_key, std::vector<Copy> copies, const RingView& view,
                    uint64_t now_ms);
   Status add(const StorageKeyParts& parts, Record record, uint64_t now_ms);
-  Status count_key(std::string_view storage_key, const Record& record, uint64_t now_ms);
   bool has_values() const { return parts_.front().asked.values; }  // in this round
   void add(ScanEntry entry);
   Status add_exported(const StorageKeyParts& parts, const Result<std::optional<ExportedKey>>& exported);
@@ -209,7 +208,7 @@ class ScanRequest {
 
   std::optional<AgreedCounts> agreed_;  // Nothing: the owners have yet to be asked.
   uint64_t agreed_earlier_ = 0;         // keys that were passed before the owners were asked again
-  std::string values_until_;            // A count asks for values until it has taken this storage key.
+  std::string values_until_;            // Rounds ask for values until this storage key is taken.
 
   std::vector<ScanEntry> entries_;
   std::string exported_;        // the encoded keys of an export, in place of `entries_`

@@ -184,6 +184,8 @@ TEST_F(Counts, LeaveOutASetThatConcurrentRemovalsHaveEmptied) {
   for (const uint64_t node : {1, 2, 3}) ASSERT_EQ(cluster_.stored(node, key).versions.size(), 2U);
   EXPECT_EQ(count(), kKeys) << "once each owner has both";
   EXPECT_EQ(scanned_, partition_of_key(key));
+  EXPECT_TRUE(std::get<ScanPage>(reply_to(1, {.prefix = key}).body).entries.empty())
+      << "as in a scan of keys";
 
   write(update(key, {Operation::set_add("c")}));
   EXPECT_EQ(count(), kKeys + 1);
