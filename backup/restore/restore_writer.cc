@@ -23,14 +23,6 @@ constexpr size_t kKeysForExportMin = 8;
 constexpr uint64_t kRequestWeightMin = kRunKeysWhenIdleMax / 256;
 constexpr uint64_t kBytesOfKeyWeight = 1024;
 
-// Whether an interrupted import of `whole` can have left `found`.
-bool is_part_of(const WholeKey& found, const WholeKey& whole) {
-  return found.type == whole.type && found.entries == whole.entries &&
-         std::all_of(found.siblings.begin(), found.siblings.end(), [&whole](const Sibling& sibling) {
-           return std::find(whole.siblings.begin(), whole.siblings.end(), sibling) != whole.siblings.end();
-         });
-}
-
 // This stands for an unconfirmed receipt, so that the window repeats the write.
 Status unconfirmed_write() { return unknown_outcome("too few owners have answered"); }
 
@@ -222,9 +214,8 @@ void RestoreWriter::send_export(ExportOptions request, bool may_be_degraded, Win
 
 void RestoreWriter::send_import(KeyJob& job, Window::Reply reply) {
   pay_for(job);
-  // Such a key takes several requests, and a crash can come between them.
-  if (job.bytes > kValueBytesMax && job.key.whole.siblings.size() > 1)
-    journal_.mark_partial(job.key.bucket, job.key.whole.key);
+  // A crash can come between the requests.
+  if (takes_several_imports(job.key.whole)) journal_.mark_partial(job.key.bucket, job.key.whole.key);
   ImportOptions import{.bucket = job.key.bucket, .timeout = options_.timeout, .ignore_size_limit = true};
   // These modes must not replace a client's key. The condition also protects one that has just been written.
   if (is_consistent(job) && (options_.mode == RestoreMode::kEmpty || options_.mode == RestoreMode::kMissing))
@@ -291,7 +282,7 @@ BulkStep RestoreWriter::on_exported(KeyJob& job, const ExportPage& page) {
   if (job.action == RestoreAction::kWriteIfAbsent) return skip();
   if (job.action == RestoreAction::kWriteIfDifferent) {
     if (found->whole != whole || !page.degraded.empty()) return write_next(job);
-  } else if (is_part_of(found->whole, whole)) {
+  } else if (may_be_left_by_import(found->whole, whole)) {
     return write_next(job);
   } else if (options_.mode == RestoreMode::kEmpty) {
     return fail(job, invalid_argument("it has a value that is not from this backup; use --mode missing to "

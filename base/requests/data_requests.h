@@ -200,6 +200,7 @@ struct ExistsAnswer {
   // Only for ClientGet::joined.
   std::shared_ptr<const UpdateOutcome> read = {};
   size_t read_bytes = 0;
+  std::optional<uint64_t> revision = {};  // only within a node, and in a consistent bucket
 };
 
 // "9f86d081884c7d65.17@4a1b…": client, sequence, and the boot that the operation was first sent to.

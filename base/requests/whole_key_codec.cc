@@ -8,6 +8,7 @@
 #include "base/requests/whole_key_codec.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "base/bytes.h"
 #include "base/limits.h"
@@ -56,6 +57,16 @@ void read_content(ByteReader& in, size_t entries_max, WholeKey& whole) {
   }
 }
 
+// The replica limits the stored record, and must not refuse a late part of an import that has begun. Beside
+// its strings, an entry has one dot and, in a hash, a time (storage/typed/state_codec.cc).
+size_t stored_bytes_of_part(ValueType type, const ValueEntry& entry) {
+  const auto with_length = [](size_t bytes) {
+    return bytes + (std::max<size_t>(std::bit_width(bytes), 1) + 6) / 7;
+  };
+  const size_t of_member = with_length(entry.name.size()) + 3;
+  return type == ValueType::kSet ? of_member : of_member + with_length(entry.value.size()) + 9;
+}
+
 Status check_imported_entries(const WholeKey& whole, const std::string& subject) {
   if (whole.siblings.size() != 1 || !whole.siblings.front().value.empty())
     return invalid_argument(subject + "a hash or set needs one sibling, with an empty value");
@@ -66,11 +77,11 @@ Status check_imported_entries(const WholeKey& whole, const std::string& subject)
       return invalid_argument(subject + "a member of a set has no value");
     if (entry.name.size() + entry.value.size() > kValueBytesMax)
       return too_large(cat(subject, "an entry has at most ", human_bytes(kValueBytesMax)));
-    bytes += entry.name.size() + entry.value.size();
+    bytes += stored_bytes_of_part(whole.type, entry);
   }
   if (whole.entries.size() <= kImportEntriesMax && bytes <= kImportEntriesBytesMax) return {};
   return too_large(cat(subject, "it has ", whole.entries.size(), " entries of ", human_bytes(bytes),
-                       ", and the limits are ", kImportEntriesMax, " and ",
+                       " when stored, and the limits are ", kImportEntriesMax, " and ",
                        human_bytes(kImportEntriesBytesMax)));
 }
 
@@ -140,6 +151,26 @@ size_t entries_of_first_part(std::span<const ValueEntry> entries) {
 std::string encode_part_of_import(const WholeKey& part) { return kPartOfImport + encode_import(part); }
 
 bool is_part_of_import(std::string_view bytes) { return bytes.starts_with(kPartOfImport); }
+
+bool takes_several_imports(const WholeKey& whole) {
+  size_t bytes = 0;
+  for (const Sibling& sibling : whole.siblings) bytes += sibling.value.size();
+  return bytes > kValueBytesMax || entries_of_first_part(whole.entries) < whole.entries.size();
+}
+
+bool may_be_left_by_import(const WholeKey& found, const WholeKey& whole) {
+  std::span<const ValueEntry> sent = whole.entries;
+  size_t count = entries_of_first_part(sent);
+  while (count < std::min(found.entries.size(), sent.size()))
+    count += entries_of_first_part(sent.subspan(count));
+  sent = sent.first(count);
+  const auto is_imported = [&whole](const Sibling& sibling) {
+    return std::find(whole.siblings.begin(), whole.siblings.end(), sibling) != whole.siblings.end();
+  };
+  return found.type == whole.type &&
+         std::equal(found.entries.begin(), found.entries.end(), sent.begin(), sent.end()) &&
+         std::all_of(found.siblings.begin(), found.siblings.end(), is_imported);
+}
 
 std::string encode_run_key(const WholeKey& whole) {
   std::string bytes;

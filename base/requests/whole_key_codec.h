@@ -25,6 +25,11 @@ size_t entries_of_first_part(std::span<const ValueEntry> entries);
 std::string encode_part_of_import(const WholeKey& part);
 bool is_part_of_import(std::string_view bytes);
 
+// Whether the key's siblings or entries don't fit into one request.
+bool takes_several_imports(const WholeKey& whole);
+// Whether an interrupted import of `whole` can have left `found`.
+bool may_be_left_by_import(const WholeKey& found, const WholeKey& whole);
+
 // Returns what the key adds to a run.
 std::string encode_run_key(const WholeKey& whole);
 std::string encode_run(std::span<const std::string_view> encoded_keys);

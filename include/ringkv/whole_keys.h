@@ -57,8 +57,8 @@ class WholeKeys {
 
   // Replaces what r owners hold of the key by `whole`, with new versions. W owners must sync it, and hints
   // don't count. The bucket's ttl is not applied. Repeating the call gives the same state, so it also settles
-  // an unknown outcome. Siblings of more than 16 MiB in all are written in several steps, which readers can
-  // see. A consistent bucket keeps only the last sibling.
+  // an unknown outcome. Siblings or entries of more than 16 MiB in all are written in several steps, which
+  // readers can see. A consistent bucket keeps only the last sibling.
   Result<PutReceipt> import_key(WholeKey whole, const ImportOptions& options = {});
   void import_key(WholeKey whole, const ImportOptions& options, Store::Callback<PutReceipt> done);
 

@@ -361,6 +361,7 @@ void AdmissionGate::log(const Tracked& tracked, const ClientReply& reply, Time n
       coordinator == nullptr ? "" : coordinator->view().name_of(reply.timing.last_owner);
   FinishedRequest finished = tracked.note.finished_with(reply.status);
   finished.bytes = tracked.bytes + value_bytes_of(reply) + reply.outcome.size();
+  if (const auto* read = std::get_if<ExistsAnswer>(&reply.body)) finished.bytes += read->read_bytes;
   finished.total = now - tracked.arrived_at;
   finished.timing = reply.timing;
   finished.timing.queue = tracked.waited;

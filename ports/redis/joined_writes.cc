@@ -18,24 +18,23 @@ void JoinedWrites::join_outbox() {
   outbox_.push_back(*std::move(joint));
 }
 
-// Two keys can have one hash, and GETEX may only read. The update has the number of the first request, and
+// Two keys can have one hash. The update has the number of the first request, and
 // ends by the earliest deadline.
 std::optional<RespRequest> JoinedWrites::joint_update_of(Sequence& sequence) const {
   RespRequest joint = sequence.unsent.front();
-  auto* first = std::get_if<ClientPut>(&joint.request.body);
+  auto& first = std::get<ClientPut>(joint.request.body);
   std::vector<Operation> operations;
   for (const RespRequest& one : sequence.unsent) {
-    const auto* put = std::get_if<ClientPut>(&one.request.body);
-    if (first == nullptr || put == nullptr || put->key != first->key || put->bucket != first->bucket)
-      return std::nullopt;
-    Result<Update> update = decode_update(payload_of(put->change));
+    const auto& put = std::get<ClientPut>(one.request.body);
+    if (put.key != first.key || put.bucket != first.bucket) return std::nullopt;
+    Result<Update> update = decode_update(payload_of(put.change));
     if (!update.ok()) return std::nullopt;
     sequence.operations.push_back(update->operations.size());
     std::move(update->operations.begin(), update->operations.end(), std::back_inserter(operations));
     joint.request.arrived_at = std::min(joint.request.arrived_at, one.request.arrived_at);
   }
-  std::get<EncodedUpdate>(first->change).bytes = encode_update(operations, /*keep_going=*/true);
-  first->operation = session_.port.operation_ids.next();
+  std::get<EncodedUpdate>(first.change).bytes = encode_update(operations, /*keep_going=*/true);
+  first.operation = session_.port.operation_ids.next();
   return joint;
 }
 

@@ -28,7 +28,7 @@ class JoinedWrites {
 
   JoinedWrites(RespSession& session, std::deque<RespRequest>& outbox) : session_(session), outbox_(outbox) {}
 
-  // The outbox holds only the requests of commands that must take effect in this order. This function leaves
+  // The outbox holds only the updates of commands that must take effect in this order. This function leaves
   // one request in their place.
   void join_outbox();
   // Returns nothing if the reply is only for its own request. Otherwise it returns the replies that take its

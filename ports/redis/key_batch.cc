@@ -8,7 +8,6 @@
 
 #include "base/limits.h"
 #include "base/requests/partial_read.h"
-#include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "ports/redis/resp_counts.h"
 #include "ports/redis/resp_errors.h"
@@ -174,8 +173,8 @@ Status KeyBatch::advance(RespRun& run) {
   while (submitted_ < keys_.size() && run.unanswered() < kRespRequestsAtOnceMax) submit(run, submitted_++);
   if (run.unanswered() > 0) return {};
   if (std::exchange(must_get_revision_, false)) {
-    run.submit(keys_.size(),
-               {ClientGet{.bucket = watched_->bucket, .key = watched_->key}, kRequestTimeoutDefault});
+    run.submit(keys_.size(), {ClientGet{.bucket = watched_->bucket, .key = watched_->key, .values = false},
+                              kRequestTimeoutDefault});
     return {};
   }
   if (watched_) run.out().array(commands_.size());
@@ -207,14 +206,14 @@ void KeyBatch::submit(RespRun& run, size_t tag) {
 }
 
 // Only the revision 0 can come back. The key may then have existed while the commands read it.
-bool KeyBatch::has_changed(const GetResult& got) const {
-  if (revision_in(got.context.bytes()) != watched_->revision) return true;
+bool KeyBatch::has_changed(const ExistsAnswer& got) const {
+  if (got.revision != watched_->revision) return true;
   return watched_->revision == 0 && !keys_.empty() && keys_[0].outcome->results[0].value;
 }
 
 Status KeyBatch::on_reply(RespRun& run, size_t tag, const ClientReply& reply) {
   const bool is_revision = tag == keys_.size() && reply.status.ok();
-  if (is_revision ? has_changed(std::get<GetResult>(reply.body))
+  if (is_revision ? has_changed(std::get<ExistsAnswer>(reply.body))
                   : reply.status.code() == StatusCode::kConditionFailed) {
     run.out().null_array();
     return {};

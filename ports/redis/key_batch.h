@@ -83,7 +83,7 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   Status advance(RespRun& run);
   Status take_outcome(Key& key, const ClientReply& reply) const;
   void keep_outcome(Key& key, UpdateOutcome outcome) const;
-  bool has_changed(const GetResult& got) const;
+  bool has_changed(const ExistsAnswer& got) const;
   void submit(RespRun& run, size_t tag);
   void reply(const Command& command, RespRun& run) const;
 

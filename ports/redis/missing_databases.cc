@@ -125,8 +125,6 @@ ClientReply MissingDatabases::empty_reply_to(const ClientRequest& request) const
   const auto* get = std::get_if<ClientGet>(&request.body);
   if (get == nullptr) {
     reply.body = ScanPage();
-  } else if (get->values && !get->joined) {
-    reply.body = GetResult();
   } else {
     UpdateOutcome outcome{.now_ms = session_.port.node.clock.wall_now() / 1000};
     const Result<std::vector<Operation>> reads = decode_reads(get->reads);

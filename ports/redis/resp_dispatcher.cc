@@ -55,7 +55,8 @@ RespTask task_of(RespCall call, const RespSession& session, bool is_atomic) {
   if (task.may_write && !is_atomic &&
       std::adjacent_find(task.keys.begin(), task.keys.end(), std::not_equal_to()) != task.keys.end())
     resp_count_not_atomic(session, call.command->name);
-  task.is_joinable = task.may_write && !is_atomic && task.keys.size() == 1 &&
+  // GETEX may only read, and a read can be postponed behind the next command.
+  task.is_joinable = task.may_write && !is_atomic && task.keys.size() == 1 && call.command->name != "getex" &&
                      std::holds_alternative<RespOnKeys>(call.command->action);
   task.job =
       is_atomic ? atomic_job_of(std::move(call), session) : resp_job_of(std::move(call), session.selection);

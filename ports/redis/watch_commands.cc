@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "base/limits.h"
-#include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "ports/redis/command_groups.h"
 #include "ports/redis/resp_errors.h"
@@ -38,14 +37,15 @@ class WatchJob final : public RespJob {
         return resp_unsupported("watch", cat("a connection can watch at most ", kAtomicEntriesMax, " keys"));
     }
     for (size_t i = known; i < watched_.size(); ++i)
-      run.submit(i, {ClientGet{.bucket = bucket, .key = watched_[i].key}, kRequestTimeoutDefault});
+      run.submit(
+          i, {ClientGet{.bucket = bucket, .key = watched_[i].key, .values = false}, kRequestTimeoutDefault});
     if (run.unanswered() == 0) run.out().ok();
     return {};
   }
 
   Status on_reply(RespRun& run, size_t tag, const ClientReply& reply) override {
     if (!reply.status.ok()) return reply.status;
-    const std::optional<uint64_t> revision = revision_in(std::get<GetResult>(reply.body).context.bytes());
+    const std::optional<uint64_t> revision = std::get<ExistsAnswer>(reply.body).revision;
     if (!revision) return resp_needs_consistent_bucket("watch");
     watched_[tag].revision = *revision;
     if (run.unanswered() > 0) return {};

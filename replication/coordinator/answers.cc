@@ -102,6 +102,7 @@ ClientReply joined_reply(const GetRequest::Question& question, const Record& rec
   std::optional<Value>& value = read->results.front().value;
   if (!question.shows(ForClient::Shows::kValues)) {
     ExistsAnswer answer{value.has_value()};
+    if (question.is_consistent) answer.revision = result.revision;
     if (!question.shows(ForClient::Shows::kJoinedValue)) return {.body = std::move(answer)};
     if (question.is_consistent) read->now_ms = now_ms;
     for (const OperationResult& one : read->results) answer.read_bytes += result_bytes(one);

@@ -72,10 +72,13 @@ class PutRequest {
   using Stage = std::variant<Stamping, Reading, Updating, Replicating>;
 
   PutRequest(Requester requester, Asked&& asked, Time started)
-      : asked_(std::move(asked)), requesters_{requester}, started_(started) {}
+      : asked_(std::move(asked)),
+        requesters_{requester},
+        started_(started),
+        half_time_(started + (asked_.deadline - started) / 2) {}
   // Makes a carrier. It has no requester of its own.
-  PutRequest(std::vector<RequestNumber> riders, Asked&& asked, Time started)
-      : asked_(std::move(asked)), started_(started), riders_(std::move(riders)) {}
+  PutRequest(std::vector<RequestNumber> riders, Asked&& asked, Time started, Time half_time)
+      : asked_(std::move(asked)), started_(started), half_time_(half_time), riders_(std::move(riders)) {}
 
   // A retry of the same operation waits for the same outcome.
   void add_requester(Requester requester) { requesters_.push_back(requester); }
@@ -120,7 +123,7 @@ class PutRequest {
   const std::vector<Requester>& requesters() const { return requesters_; }
   Time started() const { return started_; }
   // No step waits beyond this time for something that the write can do without.
-  Time half_time() const { return started_ + (asked_.deadline - started_) / 2; }
+  Time half_time() const { return half_time_; }
 
   // It was under way when this node learned that its bucket takes updates.
   void mark_as_earlier() { is_earlier_ = true; }
@@ -142,6 +145,7 @@ class PutRequest {
   Asked asked_;
   std::vector<Requester> requesters_;
   Time started_;
+  Time half_time_;
   std::vector<RequestNumber> riders_;
   Stage stage_;
   std::vector<Time> later_alarms_;

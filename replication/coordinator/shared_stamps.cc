@@ -80,6 +80,7 @@ PutRequest SharedStamps::carrier_of(std::span<const RequestNumber> riders, Time 
   std::vector<Operation>& operations = updating.update.update.operations;
   operations.clear();
   updating.update.bytes = 0;
+  Time half_time = Time::max();
   for (const RequestNumber request : riders) {
     const PutRequest::Updating& rider = updating_of(puts_.at(request));
     const std::vector<Operation>& own = rider.update.update.operations;
@@ -88,10 +89,11 @@ PutRequest SharedStamps::carrier_of(std::span<const RequestNumber> riders, Time 
     updating.update.bytes += rider.update.bytes;
     updating.is_only_owner = updating.is_only_owner && rider.is_only_owner;
     updating.stamp.deadline = std::min(updating.stamp.deadline, rider.stamp.deadline);
+    half_time = std::min(half_time, puts_.at(request).half_time());
     asked.deadline = std::max(asked.deadline, rider.stamp.deadline);
   }
   if (planted(Plant::kCarrierOutlivesRider)) updating.stamp.deadline = asked.deadline;
-  PutRequest carrier({riders.begin(), riders.end()}, std::move(asked), now);
+  PutRequest carrier({riders.begin(), riders.end()}, std::move(asked), now, half_time);
   carrier.stage() = std::move(updating);
   return carrier;
 }

@@ -38,7 +38,8 @@ class SharedStamps {
   std::vector<std::vector<RequestNumber>> take_waiting(const KeyIdentity& key);
   void forget_waiting();
 
-  // The carrier lasts as long as any rider, but is stamped only while all of them have time left.
+  // The carrier lasts as long as any rider, but is stamped only while all of them have time left. It
+  // waits for a slow owner no longer than any of them would.
   PutRequest carrier_of(std::span<const RequestNumber> riders, Time now) const;
 
  private:

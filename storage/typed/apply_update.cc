@@ -19,6 +19,9 @@
 namespace ringkv {
 namespace {
 
+// Programs have a limit on their time instead.
+constexpr size_t kSettledEntriesMax = 2'000'000;
+
 // See TypedState::first_usable_mark.
 void guard_expired_siblings(TypedState& state, const Record& record, const UpdateMoment& moment) {
   if (moment.retired == nullptr || !moment.retired->head()) return;
@@ -87,7 +90,7 @@ class Updater {
 
   // An operation with a fault changes nothing.
   OperationResult apply(const Operation& operation) {
-    if (is_read(operation)) return read_state(state_, operation);
+    if (is_read(operation)) return read(operation);
     if (operation.get && is_other_than(ValueType::kString)) return {OperationFault::kWrongType};
     std::optional<Value> before;
     if (operation.get && exists()) before = value_of(*state_);
@@ -106,6 +109,7 @@ class Updater {
 
   // The count rises with each operation that changes the key.
   size_t writes() const { return writes_; }
+  size_t settled_entries() const { return settled_entries_; }
 
   void finish(AppliedUpdate& applied) {
     applied.outcome.written = changed_ || has_new_expiry_;
@@ -128,6 +132,16 @@ class Updater {
   }
 
  private:
+  // A page or a sample needs a table without changes, however small its result is.
+  OperationResult read(const Operation& operation) {
+    constexpr size_t kCopiedBytesOfEntry = 64;
+    const bool was_changed = state_ && state_->entries.has_changes();
+    OperationResult result = read_state(state_, operation);
+    if (was_changed && !state_->entries.has_changes())
+      settled_entries_ += state_->entries.size() + state_->entries.content_bytes() / kCopiedBytesOfEntry;
+    return result;
+  }
+
   bool exists() const { return state_ && state_->exists(); }
   bool is_other_than(ValueType type) const { return exists() && state_->type != type; }
   bool drops_siblings() const {
@@ -387,6 +401,7 @@ class Updater {
   bool changed_ = false;  // the value
   bool has_new_expiry_ = false;
   size_t writes_ = 0;
+  size_t settled_entries_ = 0;
 };
 
 // A program changes a copy of the state, which is made at its first write.
@@ -477,6 +492,9 @@ Result<AppliedUpdate> apply_update(const Update& update, const Record& record, c
     if (is_bound(operation)) {
       if (Status status = check_bound(operation, result.number, moment); !status.ok()) return status;
     }
+    if (updater.settled_entries() > kSettledEntriesMax)
+      return too_large(
+          "the update alternates too often between changing a large hash or set and scanning or sampling it");
     bytes += result_bytes(result);
     if (bytes > kValueBytesMax)
       return too_large(cat("the results of the update would exceed ", human_bytes(kValueBytesMax)));

@@ -70,6 +70,7 @@ class EntryTable {
   // Returns the adds that the entry had.
   Adds replace(std::string_view name, Adds adds);
 
+  bool has_changes() const { return !changes_.empty(); }
   // Returns the table with its changes spliced in. The functions below need such a table.
   EntryTable settled() const;
   std::string_view name_at(size_t position) const;

@@ -103,6 +103,7 @@ class Contents(TwoNodes):
         self.compare(self.target)
         self.assertEqual(redis(self.target, ("HLEN", "heavy"), ("HSTRLEN", "heavy", "c"), ("SCARD", "many")),
                          [3, 7_000_000, 300_000])
+        self.assertTrue(json.loads(self.target.kvctl("get", "heavy").stdout) == rows[0]["fields"])
 
 
 class Modes(TwoNodes):

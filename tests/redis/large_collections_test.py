@@ -32,6 +32,11 @@ class LargeCollections(unittest.TestCase):
                     return found"""
         self.assertEqual(self.client.call("EVAL", script, 1, "set"), 1000)
 
+    def test_a_transaction_cannot_make_the_node_sort_the_set_again_and_again(self):
+        commands = [["MULTI"], *([["SADD", "set", "new"], ["SSCAN", "set", 0]] * 1000), ["EXEC"]]
+        self.assertIn("alternates too often", str(self.client.pipeline(commands)[-1]))
+        self.assertEqual(self.client.call("SISMEMBER", "set", "new"), 0)
+
     def test_a_scan_returns_pages_and_misses_nothing_while_they_are_removed(self):
         cursor, seen = None, []
         while cursor != b"0":

@@ -1,12 +1,14 @@
 #include "wire/client/wire_codec_reply.h"
 
 #include <algorithm>
+#include <forward_list>
 
 #include "base/bytes.h"
 #include "base/requests/admin_requests.h"
 #include "base/requests/security_requests.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
+#include "ringkv/whole_key_types.h"
 #include "wire/append_message.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
@@ -19,8 +21,8 @@ namespace {
 
 // A message that grew beyond this is thrown away instead of kept for reuse.
 constexpr size_t kKeptMessageBytesMax = size_t{256} << 10;
-// Of a whole reply. A page ends after 1 MiB, and of each of its 10,000 keys at most one value is empty.
-constexpr size_t kValuesMax = (size_t{1} << 20) + 20'000;
+// Of a whole reply. The largest hash or set has more entries than a page of 1 MiB has values.
+constexpr size_t kValuesMax = kImportEntriesMax + 20'000;
 constexpr size_t kPartBytes = size_t{8} << 20;
 
 // The raw values of a reply, in order, where they lie.
@@ -30,6 +32,7 @@ class ValueList {
     values_.push_back(value);
     bytes_ += value.size();
   }
+  void add_own(std::string value) { add(own_.emplace_front(std::move(value))); }
   size_t bytes() const { return bytes_; }
 
   // Appends the next `bytes` of them.
@@ -46,6 +49,7 @@ class ValueList {
   }
 
  private:
+  std::forward_list<std::string> own_;
   std::vector<std::string_view> values_;
   size_t next_ = 0;
   size_t bytes_ = 0;
@@ -100,10 +104,19 @@ std::vector<std::string> values_from(const Lengths& lengths, ValueReader& values
 }
 
 template <class Holder, class Message>
-void fill_type(const Holder& holder, Message& message) {
+void fill_values(const Holder& holder, Message& message, ValueList& values) {
+  // The rest of a frame is left for the other keys of a page.
+  constexpr size_t kEntriesInMessageBytesMax = size_t{14} << 20;
+  for (const std::string& value : holder.values) {
+    message.add_value_bytes(value.size());
+    values.add(value);
+  }
   if (holder.type == ValueType::kString) return;
   message.set_type(static_cast<uint32_t>(holder.type));
-  message.set_entries(encode_entries(holder.entries));
+  std::string entries = encode_entries(holder.entries);
+  if (entries.size() <= kEntriesInMessageBytesMax) return message.set_entries(std::move(entries));
+  message.set_entries_bytes(entries.size());
+  values.add_own(std::move(entries));
 }
 
 // A type of a later release is shown as the string that stands for it.
@@ -111,7 +124,9 @@ template <class Holder, class Message>
 Holder with_type(Holder holder, const Message& message, ValueReader& values) {
   if (message.type() == 0 || message.type() > static_cast<uint32_t>(ValueType::kSet)) return holder;
   holder.type = static_cast<ValueType>(message.type());
-  Result<std::vector<ValueEntry>> entries = decode_entries(message.entries());
+  Result<std::vector<ValueEntry>> entries = message.entries_bytes() == 0
+                                                ? decode_entries(message.entries())
+                                                : decode_entries(values.take(message.entries_bytes()));
   if (!entries.ok()) values.fail();
   if (entries.ok() && values.admit(entries->size())) holder.entries = *std::move(entries);
   return holder;
@@ -158,11 +173,7 @@ void fill(const GetResult& result, wire::ClientReply& reply, ValueList& values) 
   message.set_last_expires_at_ms(result.last_expires_at_ms);
   message.set_revision(result.revision);
   if (result.group_token) message.set_group_token(*result.group_token);
-  fill_type(result, message);
-  for (const std::string& value : result.values) {
-    message.add_value_bytes(value.size());
-    values.add(value);
-  }
+  fill_values(result, message, values);
 }
 
 GetResult body_from(const wire::Values& message, ValueReader& values) {
@@ -194,11 +205,7 @@ void fill(const ScanPage& page, wire::ClientReply& reply, ValueList& values) {
     if (!entry.context.empty()) item.set_context(entry.context.bytes());
     item.set_revision(entry.revision);
     if (!entry.cursor.empty()) item.set_cursor(entry.cursor);
-    fill_type(entry, item);
-    for (const std::string& value : entry.values) {
-      item.add_value_bytes(value.size());
-      values.add(value);
-    }
+    fill_values(entry, item, values);
   }
 }
 

@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "base/environment/listeners.h"
-#include "base/requests/revision_context.h"
 #include "base/requests/update_codec.h"
 #include "tests/base/support/fake_transport.h"
 
@@ -56,8 +55,7 @@ class RespDoorTest : public testing::Test, public RequestService {
   }
 
   static ClientReply revision(uint64_t number) {
-    return {.body = GetResult{.context = Context(encode_revision_context(number, KeyTag{1})),
-                              .revision = number}};
+    return {.body = ExistsAnswer{.found = number != 0, .revision = number}};
   }
 
   void pass(int seconds) {
