@@ -90,6 +90,8 @@ RINGKV_PLANT(kUnpacedHints, "unpaced-hints", "hints are acknowledged without reg
              "simulation:CatchUp.HintsArriveNoFasterThanThePace")
 RINGKV_PLANT(kPullBesideHints, "pull-beside-hints", "anti-entropy doesn't wait for a returned member's hints",
              "simulation:CatchUp.SendsEachMissedWriteOnce")
+RINGKV_PLANT(kKeepOvertakenHead, "keep-overtaken-head", "a drop trusts the head of a record that has changed since its read",
+             "replication:BucketEraserTest.ARecordThatWasErasedDuringTheReadIsNotErasedAgain")
 RINGKV_PLANT(kRoundsKeepDropped, "rounds-keep-dropped", "the dropped records that anti-entropy reads are not erased",
              "simulation:SlowErasure.RoundsReadEachDroppedRecordOnlyAFewTimes")
 RINGKV_PLANT(kWaitForStuckHints, "wait-for-stuck-hints", "anti-entropy waits for hints that make no progress",

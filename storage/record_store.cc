@@ -122,6 +122,13 @@ void RecordStore::remember(const Place& place, StoredRecord& record, Wanted want
   if (!record.bytes().empty() && !overtaken) keep(place, record, wanted);
 }
 
+void RecordStore::remember_head(const Place& place, const RecordHead& head,
+                                BatchNumber last_committed_when_asked) {
+  bool overtaken = changes_->changed_after(place.identity, last_committed_when_asked);
+  if (planted(Plant::kKeepOvertakenHead)) overtaken = false;
+  if (!overtaken) heads_.insert(place.identity, head);
+}
+
 void RecordStore::keep(const Place& place, StoredRecord& record, Wanted wanted) {
   if (wanted == Wanted::kHead) {
     const Result<RecordHead> head = decode_record_head(record.bytes());

@@ -107,6 +107,8 @@ class RecordStore {
   // Keeps likewise what a worker has found, unless the key may have changed since it was asked.
   void remember(const Place& place, StoredRecord& record, Wanted wanted,
                 BatchNumber last_committed_when_asked);
+  // The same for the head of a record that a walk has found, and that is about to be changed.
+  void remember_head(const Place& place, const RecordHead& head, BatchNumber last_committed_when_asked);
   BatchNumber last_committed() const { return (under_way_ != 0 ? under_way_ : open_batch()) - 1; }
 
   // The batch that must be committed before the key's committed state is its newest; 0: it is.

@@ -103,6 +103,7 @@ void BucketEraser::begin_next_walk(Time now, MessageOutbox& outbox) {
 
 void BucketEraser::read_on(MessageOutbox& outbox) {
   walk_->ticket = environment_.next_number();
+  walk_->read_after = environment_.store.last_committed();
   RangeStep step;
   step.partition = walk_->partition;
   step.ring_partitions = environment_.view.ring().partitions();
@@ -119,7 +120,11 @@ void BucketEraser::on(const RangeRead& read, Moment moment, MessageOutbox& outbo
   walk_->ticket = 0;
   for (const RangeEntry& entry : read.slice.entries) {
     count_work({.records = 1, .bytes = entry.storage_key.size() + entry.head.content_bytes});
-    erase_if_dropped(entry.storage_key, walk_->erasures, outbox);
+    std::optional<Place> place = place_if_dropped(entry.storage_key);
+    if (!place) continue;
+    // The replica would otherwise read the record again, and with it its whole block.
+    environment_.store.remember_head(*place, entry.head, walk_->read_after);
+    erase(*std::move(place), entry.storage_key, walk_->erasures, outbox);
   }
   walk_->after = read.slice.last;
   walk_->at_end = read.slice.at_end;
@@ -132,18 +137,23 @@ void BucketEraser::erase_dropped_in(const RangeSlice& slice, MessageOutbox& outb
   if (left_.empty() || planted(Plant::kRoundsKeepDropped)) return;
   for (const RangeEntry& entry : slice.entries) {
     if (erasures_for_rounds_.size() >= kErasuresForRoundsMax) return;
-    erase_if_dropped(entry.storage_key, erasures_for_rounds_, outbox);
+    if (std::optional<Place> place = place_if_dropped(entry.storage_key))
+      erase(*std::move(place), entry.storage_key, erasures_for_rounds_, outbox);
   }
 }
 
-void BucketEraser::erase_if_dropped(const std::string& storage_key, std::set<RequestNumber>& erasures,
-                                    MessageOutbox& outbox) {
+std::optional<Place> BucketEraser::place_if_dropped(std::string_view storage_key) const {
   const RingView& view = environment_.view;
   const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
-  if (!parts || !view.ring().description().has_dropped(parts->bucket)) return;
+  if (!parts || !view.ring().description().has_dropped(parts->bucket)) return std::nullopt;
+  return view.place(parts->bucket, parts->key);
+}
+
+void BucketEraser::erase(Place place, const std::string& storage_key, std::set<RequestNumber>& erasures,
+                         MessageOutbox& outbox) {
   const RequestNumber request = environment_.next_number();
   erasures.insert(request);
-  outbox.send(view.self(), EraseRecord{view.place(parts->bucket, parts->key), storage_key, request});
+  outbox.send(environment_.view.self(), EraseRecord{std::move(place), storage_key, request});
 }
 
 bool BucketEraser::on(const ReplicaPutAck& ack, Time now) {

@@ -54,6 +54,7 @@ class BucketEraser final : public Task {
     Partition partition = 0;
     std::string after = {};
     uint64_t ticket = 0;
+    BatchNumber read_after = 0;  // the last commit before that read
     std::set<RequestNumber> erasures = {};
     bool at_end = false;
   };
@@ -64,8 +65,9 @@ class BucketEraser final : public Task {
   std::vector<std::string> dropped_buckets() const;
   TokenRanges ranges_in(Partition partition, const std::vector<std::string>& buckets, std::string_view after);
   void read_on(MessageOutbox& outbox);
-  void erase_if_dropped(const std::string& storage_key, std::set<RequestNumber>& erasures,
-                        MessageOutbox& outbox);
+  std::optional<Place> place_if_dropped(std::string_view storage_key) const;
+  void erase(Place place, const std::string& storage_key, std::set<RequestNumber>& erasures,
+             MessageOutbox& outbox);
   void end_walk_if_done();
   uint64_t owned_left() const;
   void retry_later(Time now);

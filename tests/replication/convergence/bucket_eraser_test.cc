@@ -52,13 +52,16 @@ class BucketEraserTest : public testing::Test {
     ring.buckets.pop_back();
     return ring;
   }
-  void adopt(uint64_t number, RingDescription description) {
+  void set_ring(uint64_t number, RingDescription description) {
     const Ring& ring = rings_.emplace_back(std::move(description));
     RoundFixture::Node& node = cluster_.node(number);
     cluster_.act(node, [&](auto& outbox) {
       node.replica->set_ring(ring, outbox);
       node.convergence->set_ring(ring, cluster_.moment(), outbox);
     });
+  }
+  void adopt(uint64_t number, RingDescription description) {
+    set_ring(number, std::move(description));
     cluster_.run_for(std::chrono::seconds(2));
   }
   uint64_t records(uint64_t number) { return cluster_.node(number).store->leaves().keys(); }
@@ -77,6 +80,43 @@ TEST_F(BucketEraserTest, ErasesMoreThanOneSliceAndSavesItsPosition) {
   EXPECT_EQ(records(1), 1U);
   EXPECT_EQ(cluster_.values(1, "key1"), std::vector<std::string>{"v"});
   EXPECT_EQ(saved(1), "2 2");
+}
+
+TEST_F(BucketEraserTest, LooksNoRecordUpAgain) {
+  for (uint64_t i = 1; i <= 100; ++i) deliver(1, "lww", "key" + std::to_string(i), i);
+  cluster_.kill(1);
+  cluster_.start(1);
+  cluster_.node(1).disk->set_blocking_share(1, 0);
+  size_t look_ups = 0;
+  cluster_.on_written = [&look_ups](auto&, const auto& letter) {
+    look_ups += std::holds_alternative<ReadRecord>(letter.message) ? 1 : 0;
+  };
+
+  adopt(1, after_drop());
+
+  EXPECT_EQ(records(1), 0U);
+  EXPECT_EQ(look_ups, 0U);
+}
+
+// A round erases the dropped records that it reads, too. A second erasure would leave the leaf wrong.
+TEST_F(BucketEraserTest, ARecordThatWasErasedDuringTheReadIsNotErasedAgain) {
+  deliver(1, "lww", "key", 1);
+  set_ring(1, after_drop());
+  RoundFixture::Node& node = cluster_.node(1);
+  cluster_.run();
+  cluster_.act(node, [&](auto& outbox) { node.convergence->eraser().step(cluster_.moment(), outbox); });
+  if (cluster_.begin_commit(node)) cluster_.finish_commit(node);  // The eraser may have saved its position.
+  const ReadRange read = std::get<ReadRange>(std::exchange(node.reads, {}).at(0));
+  const RangeRead found{read.ticket, {}, *range_slice(*node.engine, read.step)};
+  ASSERT_EQ(found.slice.entries.size(), 1U);
+  const Place place = place_of({.partitions = 2}, "lww", "key");
+  node.store->discard(place, found.slice.entries[0].head);
+  cluster_.run();
+
+  cluster_.act(node, [&](auto& outbox) { node.convergence->on(found, cluster_.moment(), outbox); });
+  cluster_.run();
+
+  EXPECT_EQ(node.store->leaves().at(place.leaf), Leaf());
 }
 
 TEST_F(BucketEraserTest, AHintThatArrivesAfterTheWalkIsAcknowledgedAndNotStored) {
