@@ -1,5 +1,6 @@
 #include "node/data_plane/life_reads.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -10,6 +11,8 @@ using Amount = DiskReads::Amount;
 
 constexpr size_t kLittleBytes = size_t{16} << 10;
 constexpr size_t kShortSliceRecordsMax = 128;
+// This is 1/256 of the ring. One in 128 unrelated keys comes so close to the one before.
+constexpr Token kNearTokens = Token{1} << 56;
 
 // Moves what a worker has found into its answer.
 template <class Found, class Value>
@@ -21,11 +24,11 @@ void take(Result<Found> found, Value& value, Status& status) {
   }
 }
 
-void read_into(Engine& engine, const ReadRecord& read, RecordRead& result) {
+void read_into(Engine& engine, const ReadRecord& read, Caching caching, RecordRead& result) {
   const std::string& key = read.place.storage_key;
   if (read.hint_for) return take(read_hint(engine, read.hint_for, key), result.bytes, result.status);
   FoundRecord found;
-  take(read_record(engine, key, read.sum_leaf, read.ring_partitions), found, result.status);
+  take(read_record(engine, key, read.sum_leaf, read.ring_partitions, caching), found, result.status);
   result.bytes = std::move(found.bytes);
   result.sums = std::move(found.sums);
 }
@@ -45,12 +48,17 @@ Status passed_over() { return unavailable("timed out while waiting for a disk re
 
 }  // namespace
 
+// Keys lie by their hash, so the rest of a record's block is seldom of use. That is different for a client
+// that works through the pages of a scan, as FLUSHDB does. Each owner sees that from the tokens alone.
 void LifeReads::read(ReadRecord read) {
+  const Token before = std::exchange(last_token_, read.place.token);
+  const bool is_near = std::max(before, last_token_) - std::min(before, last_token_) < kNearTokens;
+  const Caching caching = is_near ? Caching::kOn : Caching::kOff;
   auto result = std::make_shared<RecordRead>();
   result->ticket = read.ticket;
   const Time deadline = read.deadline;
-  reads_.add(deadline, {[read = std::move(read), result](Engine& engine) {
-                          read_into(engine, read, *result);
+  reads_.add(deadline, {[read = std::move(read), caching, result](Engine& engine) {
+                          read_into(engine, read, caching, *result);
                           const bool is_little = result->bytes.size() <= kLittleBytes && result->sums.empty();
                           return is_little ? Amount::kLittle : Amount::kMuch;
                         },

@@ -67,6 +67,7 @@ class LifeReads {
   DiskReads reads_;
   BackupPace backup_pace_;
   const OnRead on_read_;
+  Token last_token_ = 0;  // of the last record that a worker was asked for
 };
 
 }  // namespace ringkv

@@ -50,10 +50,12 @@ std::string end_key_of_leaf(LeafId leaf, uint32_t partitions) {
 }
 
 Result<FoundRecord> read_record(Engine& engine, std::string_view storage_key, SumLeaf sum_leaf,
-                                uint32_t partitions) {
+                                uint32_t partitions, Caching caching) {
   if (sum_leaf == SumLeaf::kAlways) return read_record_and_leaf(engine, storage_key, partitions);
   FoundRecord found;
-  const Result<Lookup> lookup = engine.get_in_passing(Family::kData, storage_key, found.bytes);
+  const Result<Lookup> lookup = caching == Caching::kOn
+                                    ? engine.get(Family::kData, storage_key, found.bytes)
+                                    : engine.get_in_passing(Family::kData, storage_key, found.bytes);
   if (!lookup.ok()) return lookup.status();
   if (*lookup == Lookup::kFound && found.bytes.empty()) return empty_record();
   if (*lookup == Lookup::kAbsent && sum_leaf == SumLeaf::kIfAbsent)

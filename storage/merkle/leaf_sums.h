@@ -34,8 +34,8 @@ struct FoundRecord {
   LeafSums sums;      // if there is one, it comes from the same snapshot as `bytes`
 };
 
-// Blocks on the disk.
+// Blocks on the disk. With caching, the engine keeps the record's block for the reads of its neighbours.
 Result<FoundRecord> read_record(Engine& engine, std::string_view storage_key, SumLeaf sum_leaf,
-                                uint32_t partitions);
+                                uint32_t partitions, Caching caching = Caching::kOff);
 
 }  // namespace ringkv
