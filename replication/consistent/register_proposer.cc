@@ -17,6 +17,9 @@ namespace {
 // A queue is looked at this often, so that no alarm outlives its round for long.
 constexpr Duration kQueueLookPause = std::chrono::milliseconds(50);
 constexpr Duration kRetirementPatience = std::chrono::seconds(2);
+// The keys of a thousand retirements share some promise slots, and outbid each other there. After so many
+// lost rounds, a retirement assumes a rival proposer and gives way.
+constexpr uint32_t kRetirementRetriesMax = 3;
 // After one owner has refused, the others get this long to make up a quorum.
 constexpr Duration kOthersPatience = std::chrono::milliseconds(20);
 constexpr Duration kRetryPauseUnit = std::chrono::milliseconds(2);
@@ -353,7 +356,8 @@ void RegisterProposer::advance(Queue& queue, Moment moment, MessageOutbox& outbo
   const bool is_preparing = round.phase() == RegisterRound::Phase::kPreparing;
   if (round.has_enough())
     return is_preparing ? propose(queue, moment, outbox) : on_chosen(queue, moment, outbox);
-  if (!round.was_outbid() || queue.retires_until) {
+  const bool gives_way = queue.retires_until && queue.lost_rounds >= kRetirementRetriesMax;
+  if (!round.was_outbid() || gives_way) {
     if (!round.is_possible()) fail(queue, round.failure(), moment.now, outbox);
     return;
   }
