@@ -25,5 +25,22 @@ TEST(ErasureCounts, ABusyLeafKeepsItsCountAmongManyQuietOnes) {
   EXPECT_EQ(counts.take_due(), std::optional<LeafId>(0));
 }
 
+TEST(ErasureCounts, TheRestOfAMassDeletionIsDueOnceWhenItHasEnded) {
+  ErasureCounts counts;
+  const auto erase = [&counts](uint64_t records) {
+    for (uint64_t erased = 0; erased < records; ++erased) counts.on_erased(7);
+  };
+  erase(ErasureCounts::kWorthCompaction);
+  ASSERT_TRUE(counts.take_due().has_value());
+
+  erase(ErasureCounts::kRestWorthCompaction);
+  EXPECT_FALSE(counts.take_due().has_value());
+  EXPECT_EQ(counts.take_due(), std::optional<LeafId>(7));
+
+  erase(ErasureCounts::kRestWorthCompaction);
+  EXPECT_FALSE(counts.take_due().has_value());
+  EXPECT_FALSE(counts.take_due().has_value());
+}
+
 }  // namespace
 }  // namespace ringkv
