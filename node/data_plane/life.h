@@ -27,6 +27,7 @@
 #include "node/data_plane/life_reads.h"
 #include "node/data_plane/local_reader.h"
 #include "node/data_plane/map_builder.h"
+#include "node/data_plane/map_saver.h"
 #include "node/data_plane/pins.h"
 #include "node/data_plane/store_opener.h"
 #include "replication/atomic/atomic_writes.h"
@@ -316,10 +317,13 @@ class Life final : public DataPlane, private Committer::Observer {
   IndexReader index_reader_{{coordinator_.view(), store_, wholeness_, index_check_,
                              [this] { return pins_.size() > 0; }, settings_.erasures_of_index_gap}};
   IndexScans index_scans_{coordinator_, settings_.admission};
-  MapBuilder map_builder_{self_, *engine_, store_};
+  // A hold pauses the batches, and gets with floors would wait for the saved rows.
+  MapSaver map_saver_{store_, [this] { return coordinator_.puts_refused().empty() && !pins_.is_holding(); }};
+  MapBuilder map_builder_{self_, *engine_, store_, map_saver_};
   Scrubber scrubber_{convergence_.environment(), index_check_, options_.scrub_interval};
   Tasks tasks_{convergence_.environment().pace,
-               {&map_builder_, &index_check_.builds(), &convergence_.eraser(), &index_check_, &scrubber_}};
+               {&map_builder_, &map_saver_, &index_check_.builds(), &convergence_.eraser(), &index_check_,
+                &scrubber_}};
   // The keeper comes first, because a release must not wait behind records that a hold keeps from the disk.
   // The coordinator comes next, because the registers and the watches share its view.
   const std::array<ProtocolCore*, 12> cores_ = {&cuts_,        &coordinator_, &registers_,   &atomic_writes_,

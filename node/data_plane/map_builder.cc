@@ -49,9 +49,12 @@ void MapBuilder::on_step(const Status& status, Time now, MessageOutbox& outbox) 
   count_work({.seeks = 1, .records = build_->records_of_step(), .bytes = build_->bytes_of_step()});
   BucketMap& map = store_.bucket_map();
   for (const auto& [partition, tally] : build_->take_finished()) {
-    if (map.finish_build(partition, tally)) continue;
-    store_.note_loss(partition);
-    outbox.staged();
+    if (map.finish_build(partition, tally)) {
+      saver_.on_built(partition);
+    } else {
+      store_.note_loss(partition);
+      outbox.staged();
+    }
   }
   if (!status.ok()) {
     map.abandon_build(build_->present_partition());

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/statistics/metrics.h"
+#include "node/data_plane/map_saver.h"
 #include "replication/protocol/task.h"
 #include "storage/buckets/map_build.h"
 #include "storage/record_store.h"
@@ -17,7 +18,8 @@ namespace ringkv {
 class MapBuilder final : public Task {
  public:
   // The engine must stay open until release_pin() is called or this object is gone.
-  MapBuilder(NodeId self, Engine& engine, RecordStore& store) : self_(self), engine_(engine), store_(store) {}
+  MapBuilder(NodeId self, Engine& engine, RecordStore& store, MapSaver& saver)
+      : self_(self), engine_(engine), store_(store), saver_(saver) {}
 
   // The limits of buckets depend on the map.
   Urgency urgency() const override { return Urgency::kNeeded; }
@@ -37,6 +39,7 @@ class MapBuilder final : public Task {
   const NodeId self_;
   Engine& engine_;
   RecordStore& store_;
+  MapSaver& saver_;
   std::unique_ptr<MapBuild> build_;  // It belongs to the worker during a step.
   bool is_stepping_ = false;
   Time rests_until_ = Time::min();

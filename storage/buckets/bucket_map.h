@@ -61,6 +61,7 @@ class BucketMap {
 
   const RowTable& table() const { return table_; }
   void set_counted(Partition partition, Counted counted) { table_.set_counted(partition, counted); }
+  void note_saved(Partition partition) { table_.note_saved(partition); }
   uint64_t built() const { return built_; }  // partitions, in this boot
   // How often the rows of a partition were found to be wrong.
   uint64_t corrections() const { return corrections_; }

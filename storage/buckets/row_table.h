@@ -85,6 +85,7 @@ class RowTable {
 
   // A partition is saved if the store holds its present rows, or needs none.
   bool is_saved(Partition partition) const { return partitions_[partition].is_saved; }
+  bool needs_saving(Partition partition) const { return is_built(partition) && !is_saved(partition); }
   void note_saved(Partition partition) { partitions_[partition].is_saved = true; }
 
   void set_counted(Partition partition, Counted counted);

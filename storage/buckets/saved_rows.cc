@@ -87,18 +87,23 @@ std::optional<DecodedRows> decode_saved_rows(std::string_view value, const Hash1
 
 }  // namespace
 
+SavedPartition saved_rows_of(const RowTable& table, Partition partition) {
+  NamedRows rows = table.rows_of(partition);
+  std::sort(rows.begin(), rows.end(),
+            [](const NamedRow& a, const NamedRow& b) { return a.bucket < b.bucket; });
+  if (rows.empty()) return {saved_rows_key(partition), std::string()};
+  return {saved_rows_key(partition), encode_saved_rows(table.hash(partition), rows, table.unclear(partition))};
+}
+
 Status save_rows(Engine& engine, const RowTable& table) {
   const std::unique_ptr<Batch> batch = engine.new_batch();
   for (Partition partition = 0; partition < table.partitions(); ++partition) {
-    if (!table.is_built(partition) || table.is_saved(partition)) continue;
-    NamedRows rows = table.rows_of(partition);
-    std::sort(rows.begin(), rows.end(),
-              [](const NamedRow& a, const NamedRow& b) { return a.bucket < b.bucket; });
-    if (rows.empty()) {
-      batch->erase(Family::kDigests, saved_rows_key(partition));
+    if (!table.needs_saving(partition)) continue;
+    const SavedPartition rows = saved_rows_of(table, partition);
+    if (rows.value.empty()) {
+      batch->erase(Family::kDigests, rows.key);
     } else {
-      batch->put(Family::kDigests, saved_rows_key(partition),
-                 encode_saved_rows(table.hash(partition), rows, table.unclear(partition)));
+      batch->put(Family::kDigests, rows.key, rows.value);
     }
     if (batch->bytes() < kSavedRowsBatchBytes) continue;
     if (Status status = engine.write(*batch, /*sync=*/false); !status.ok()) return status;

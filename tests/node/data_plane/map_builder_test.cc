@@ -25,7 +25,8 @@ class MapBuilds : public testing::Test {
   void restart() {
     builder_.reset();
     fixture_.kill();
-    builder_.emplace(NodeId{1}, *fixture_.engine, *fixture_.store);
+    saver_.emplace(*fixture_.store, [] { return true; });
+    builder_.emplace(NodeId{1}, *fixture_.engine, *fixture_.store, *saver_);
   }
   // Returns false if the builder begins no step.
   bool begin_step() {
@@ -57,6 +58,7 @@ class MapBuilds : public testing::Test {
   bool finds(const std::string& key) { return contains_token(ranges_of(""), StoreFixture::place(key).token); }
 
   StoreFixture fixture_;
+  std::optional<MapSaver> saver_;
   std::optional<MapBuilder> builder_;
   DiskJob job_;
   Time now_;
