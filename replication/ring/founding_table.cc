@@ -7,9 +7,10 @@ namespace {
 
 // Takers take turns in proportion to their shares: each turn everyone earns its share, the richest is taken
 // and pays the sum.
-class Turns {
+class WeightedTurns {
  public:
-  explicit Turns(std::vector<int64_t> shares) : shares_(std::move(shares)), credits_(shares_.size(), 0) {
+  explicit WeightedTurns(std::vector<int64_t> shares)
+      : shares_(std::move(shares)), credits_(shares_.size(), 0) {
     for (const int64_t share : shares_) sum_ += share;
   }
 
@@ -58,8 +59,8 @@ std::vector<uint32_t> founding_table(const std::vector<uint32_t>& rack_of, const
     nodes[rack_of[node]].push_back(node);
     node_shares[rack_of[node]].push_back(share);
   }
-  Turns racks(std::move(rack_shares));
-  std::vector<Turns> within;
+  WeightedTurns racks(std::move(rack_shares));
+  std::vector<WeightedTurns> within;
   for (std::vector<int64_t>& shares : node_shares) within.emplace_back(std::move(shares));
 
   std::vector<uint32_t> owners(partitions);
