@@ -387,7 +387,8 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
               if (Status status = directory_->check_in_place(); !status.ok()) return status;
               engine.may_create = !founded_;
               return open_rocksdb_fork_safe(engine, mode);
-            }};
+            },
+            .turns = runtime_.turns()};
   }
 
   // The node outlasts the open, and must keep neither a secret nor a callback that is only valid until then.

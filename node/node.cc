@@ -50,7 +50,8 @@ Node::Node(Environment environment, Settings settings)
                    environment.executor,
                    environment.random,
                    environment.log,
-                   std::move(environment.open_engine)},
+                   std::move(environment.open_engine),
+                   environment.turns},
       settings_(std::move(settings)),
       identity_(settings_.identity),
       request_counts_(clock_, [this](const RequestTicket& ticket,
@@ -467,7 +468,8 @@ std::unique_ptr<AdmissionGate> Node::make_gate() {
               [this](ListenerId door, uint64_t connection, Duration waited) {
                 return ports_.doors().has_given_up(door, connection, waited);
               },
-          .is_cluster_idle = [this] { return serving() && life_->is_cluster_idle(); }});
+          .is_cluster_idle = [this] { return serving() && life_->is_cluster_idle(); },
+          .turns = environment_.turns});
 }
 
 bool Node::takes(const ClientRequest& request) const {

@@ -12,7 +12,7 @@ namespace ringkv {
 Ports::Ports(const Environment& environment, Parts parts)
     : doors_(environment.transport, environment.log, parts.counts, parts.gatekeeper),
       peer_door_(environment.transport, environment.clock, environment.log, faults_, parts.reception,
-                 parts.guard),
+                 parts.guard, environment.turns),
       links_(environment.transport, environment.clock, environment.random, environment.log, faults_,
              std::move(parts.links), parts.guard),
       router_(links_) {
@@ -22,7 +22,8 @@ Ports::Ports(const Environment& environment, Parts parts)
                               .log = environment.log,
                               .service = parts.service,
                               .budget = doors_.budget(),
-                              .gatekeeper = parts.gatekeeper};
+                              .gatekeeper = parts.gatekeeper,
+                              .turns = environment.turns};
   auto http = std::make_unique<HttpDoor>(node, parts.http_hosts, parts.resp.ring, parts.http_idle_timeout);
   http_routes_ = &http->routes();
   auto client = std::make_unique<ClientDoor>(node, std::move(parts.welcome));

@@ -5,6 +5,7 @@
 
 #include "base/environment/log.h"
 #include "base/environment/random.h"
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/requests/client_message.h"
 #include "base/requests/requester.h"
@@ -27,6 +28,7 @@ struct DoorSurroundings {
   RequestService& service;
   DoorBudget& budget;
   const Gatekeeper& gatekeeper = Gatekeeper::without_logins();
+  Turns& turns = Turns::timeless();
 };
 
 // Turns the bytes of one protocol into requests for the RequestService, and answers into bytes.

@@ -12,6 +12,7 @@
 #include <system_error>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "base/check.h"
 #include "base/text.h"
@@ -29,10 +30,6 @@ namespace {
 
 using Task = std::function<void()>;
 
-// A turn ends after so many posted tasks even when more are ready: callers that never pause must not keep
-// answers back.
-constexpr size_t kTasksATurn = 512;
-
 constexpr std::chrono::microseconds kSpin{50};
 
 // The loop's thread takes the sockets back when no caller has come for this long.
@@ -41,6 +38,8 @@ constexpr Duration kCallersComeWithin = std::chrono::milliseconds(5);
 constexpr Duration kSocketsAreFreshFor = std::chrono::microseconds(200);
 // When calls overlap, the loop's thread serves them better. It then keeps the sockets for this long.
 constexpr Duration kKeepSocketsFor = std::chrono::milliseconds(20);
+
+thread_local Time last_clock_reading;
 
 }  // namespace
 
@@ -60,6 +59,18 @@ struct AsioRuntime::Impl {
   struct Job {
     Task work;
     Task then;
+  };
+
+  class LoopTurns final : public Turns {
+   public:
+    Position position() const override { return {number, last_clock_reading}; }
+    Time now() const override { return Impl::now(); }
+    void postpone(Task step) override { postponed.push_back(std::move(step)); }
+    bool has_steps() const { return !postponed.empty() || !due.empty(); }
+
+    uint64_t number = 1;
+    std::vector<Task> postponed;
+    std::vector<Task> due;  // These were postponed before the latest wait for events.
   };
 
   Impl(std::string thread_name, unsigned workers) : name(std::move(thread_name)), read_workers(workers) {
@@ -99,7 +110,8 @@ struct AsioRuntime::Impl {
     return {};
   }
 
-  bool has_work() const { return inbox.has_tasks() || transport.has_deferred(); }
+  bool has_work() const { return inbox.has_tasks() || transport.has_deferred() || turns.has_steps(); }
+  void post_own(Task task) { inbox.post(TaskInbox::Origin::kRuntime, std::move(task)); }
   bool is_run_by_loop() const { return runner == Runner::kLoop || runner == Runner::kLoopUntilIdle; }
 
   // --- The loop's thread
@@ -173,7 +185,7 @@ struct AsioRuntime::Impl {
       if (is_run_by_loop()) runner = Runner::kLoopUntilIdle;
       turn_with(task);
     }
-    if (transport.has_deferred()) inbox.post([] {});
+    if (transport.has_deferred() || turns.has_steps()) post_own([] {});
     return true;
   }
 
@@ -218,17 +230,27 @@ struct AsioRuntime::Impl {
 
   // Waits without the lock, and then runs all that is ready. Returns the time at which the turn began.
   Time wait_and_serve(Lock& lock, SocketPoller::Events& room, std::optional<Duration> timeout) {
+    if (!turns.due.empty()) return resume_postponed_work();
     if (has_work()) timeout = Duration();
     lock.unlock();
     const Events events = wait_for_events(room, timeout);
     lock.lock();
+    turns.due.swap(turns.postponed);
     const Time began_at = begin_turn_with(events);
     if (inbox.has_tasks()) {
       transport.end_rest();
-      inbox.run(kTasksATurn);
+      inbox.run();
     }
     run_due_work(began_at);
     return began_at;
+  }
+
+  // This is a turn of its own, so that the answers of the turn before don't wait for it.
+  Time resume_postponed_work() {
+    return begin_turn_with([this] {
+      for (const Task& step : std::exchange(turns.due, {})) step();
+      transport.run_deferred();
+    });
   }
 
   Events wait_for_events(SocketPoller::Events& room, std::optional<Duration> timeout) {
@@ -238,12 +260,14 @@ struct AsioRuntime::Impl {
   }
 
   Time begin_turn_with(Events events) {
+    ++turns.number;
     polled_at = now();
     for (const SocketPoller::Event& event : events) transport.on_ready(event);
     return polled_at;
   }
 
   Time begin_turn_with(const Task& task) {
+    ++turns.number;
     const Time began_at = now();
     transport.end_rest();
     task();
@@ -301,7 +325,7 @@ struct AsioRuntime::Impl {
 
   // The post comes first, so that the continuations keep the order of the lane.
   void leave_brief_job_to_loop(Job& job) {
-    inbox.post([this, then = std::exchange(job.then, nullptr)] { finish(then); });
+    post_own([this, then = std::exchange(job.then, nullptr)] { finish(then); });
     lane(Lane::kCommit).give_back();
   }
 
@@ -350,7 +374,7 @@ struct AsioRuntime::Impl {
     lane(which).push([this, work = std::move(work), next = awaited(std::move(then))]() mutable {
       work();
       work = nullptr;
-      inbox.post(std::move(next));
+      post_own(std::move(next));
     });
   }
 
@@ -371,7 +395,7 @@ struct AsioRuntime::Impl {
   void stop() {
     CHECK(std::this_thread::get_id() != loop.get_id());
     if (!std::exchange(stopped, true) && loop.joinable()) {
-      inbox.post([this] { stopping = true; });
+      inbox.post(TaskInbox::Origin::kProgram, [this] { stopping = true; });
       loop.join();
     }
     asio.io.stop();
@@ -384,15 +408,18 @@ struct AsioRuntime::Impl {
   static Time now() {
     timespec since_boot{};
     clock_gettime(CLOCK_BOOTTIME, &since_boot);
-    return Time(std::chrono::seconds(since_boot.tv_sec) +
-                std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(since_boot.tv_nsec)));
+    const Time time(std::chrono::seconds(since_boot.tv_sec) +
+                    std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(since_boot.tv_nsec)));
+    last_clock_reading = time;
+    return time;
   }
 
   const std::string name;
   const unsigned read_workers;
   SocketPoller poller;
-  TaskInbox inbox{poller};
-  AsioContext asio{.post = [this](Task task) { inbox.post(std::move(task)); },
+  LoopTurns turns;  // It needs the loop's lock.
+  TaskInbox inbox{poller, turns};
+  AsioContext asio{.post = [this](Task task) { post_own(std::move(task)); },
                    .io = boost::asio::io_context(),
                    .ensure_running = [this] { return ensure_connector(); }};
   std::array<WorkLane, 2> lanes;
@@ -434,7 +461,9 @@ void AsioRuntime::stay_awake_briefly() { impl_->stays_awake.store(true, std::mem
 void AsioRuntime::admit_callers(std::function<bool()> is_idle) { impl_->is_idle = std::move(is_idle); }
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
-void AsioRuntime::post(std::function<void()> task) { impl_->inbox.post(std::move(task)); }
+void AsioRuntime::post(std::function<void()> task) {
+  impl_->inbox.post(TaskInbox::Origin::kProgram, std::move(task));
+}
 bool AsioRuntime::run_on_this_thread(const std::function<void()>& task) {
   return impl_->run_on_this_thread(task, Impl::Call::kAwaitsSockets);
 }
@@ -442,6 +471,7 @@ bool AsioRuntime::write_on_this_thread(const std::function<void()>& task) {
   return impl_->run_on_this_thread(task, Impl::Call::kWrites);
 }
 Transport& AsioRuntime::transport() { return impl_->transport; }
+Turns& AsioRuntime::turns() { return impl_->turns; }
 
 Result<Address> AsioRuntime::listen(const Address& address, const Listener& listener,
                                     std::function<void(const std::string&)> warn) {

@@ -2,7 +2,8 @@
 // reads, and TCP. Boost.Asio makes the connections, on a thread that starts with the first port or dial.
 //
 // A turn of the loop: wait for something, run all that is ready (bounded), on_turn_end(), then one write for
-// each connection with output. What many requests of one turn produce leaves together.
+// each connection with output. What many requests of one turn produce leaves together. Work that has used up
+// its TimeSlice goes on in a turn of its own, which follows the next ordinary one.
 //
 // To be "on the loop" is to hold the loop's lock. Two other threads can run turns with it: a blocking caller
 // (run_on_this_thread, write_on_this_thread), and the commit thread while the loop's thread is stuck in brief
@@ -18,6 +19,7 @@
 
 #include "base/environment/executor.h"
 #include "base/environment/loop.h"
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/statistics/metrics.h"
 #include "base/time.h"
@@ -79,6 +81,7 @@ class AsioRuntime final : public Clock, public Executor {
 
   // For use on the loop only, or before start.
   Transport& transport();
+  Turns& turns();
 
   // Before start or on the loop. The address with its real port. INVALID_ARGUMENT: not HOST:PORT;
   // UNAVAILABLE: in use, or not of this machine, naming it. `warn` is told if a host name turns out to be a

@@ -107,11 +107,13 @@ struct AsioTransport::Impl {
     bool writing = false;       // waits to be writable
     bool paused = false;        // more than kUnsentBytesMax unsent, and not yet below half
     bool held = false;          // by pause_reading()
+    bool has_yielded = false;   // by yield_reading(), which also holds it
     bool keeps_output = false;  // by keep_output()
     bool output_lost = false;   // a write has failed, and the rest of the input is still read
     // Why the input has ended, if it was read ahead and the handler has yet to use the rest.
     std::optional<Status> input_end;
     InputWaits waits;
+    Duration stall_of_input{};   // the longest one since the handler began to yield with this input
     uint64_t rests_checked = 0;  // see check_rest()
     std::optional<Time> handshake_since;
     Time end_by{};  // closing, lingering
@@ -388,9 +390,10 @@ struct AsioTransport::Impl {
     std::vector<Connection*> awaited;
     std::vector<pollfd> sockets;
     for (const auto& [id, connection] : connections) {
+      if (connection->has_yielded) connection->stall_of_input = std::max(connection->stall_of_input, stall);
+      const bool is_read = connection->reading && !connection->paused && !connection->held;
       const bool is_awaited = connection->state == State::kAccepting ||
-                              (connection->state == State::kOpen && connection->reading &&
-                               !connection->paused && !connection->held);
+                              (connection->state == State::kOpen && (is_read || connection->has_yielded));
       if (connection->door == nullptr || !is_awaited) continue;
       awaited.push_back(connection.get());
       sockets.push_back({.fd = connection->socket->descriptor(), .events = POLLIN, .revents = 0});
@@ -521,7 +524,6 @@ struct AsioTransport::Impl {
   }
 
   void deliver_input(Connection& connection) {
-    connection.held = false;
     const size_t used = handler->on_bytes(connection.id, connection.input);
     CHECK(used <= connection.input.size());
     connection.input.erase(0, used);
@@ -537,7 +539,9 @@ struct AsioTransport::Impl {
     notice_stall();
     Connection* connection = find(id);
     if (connection == nullptr || connection->state != State::kOpen) return;
+    connection->held = connection->has_yielded = false;
     if (!connection->input.empty()) deliver_input(*connection);
+    if (!connection->has_yielded) connection->stall_of_input = {};
     if (connection->input_end && connection->input.empty() && connection->state == State::kOpen)
       return on_input_ended(*connection, *connection->input_end);
     wait_readable(*connection);
@@ -810,6 +814,10 @@ void AsioTransport::pause_reading(ConnectionId id) {
   if (Impl::Connection* connection = impl_->find(id)) connection->held = true;
 }
 
+void AsioTransport::yield_reading(ConnectionId id) {
+  if (Impl::Connection* connection = impl_->find(id)) connection->held = connection->has_yielded = true;
+}
+
 void AsioTransport::resume_reading(ConnectionId id) {
   impl_->defer([impl = impl_.get(), id] { impl->deliver_again(id); });
 }
@@ -817,7 +825,8 @@ void AsioTransport::resume_reading(ConnectionId id) {
 Time AsioTransport::arrival_of(ConnectionId id, size_t bytes_behind, Time now) const {
   const Impl::Connection* connection = impl_->find(id);
   if (connection == nullptr || impl_->clock == nullptr) return now;
-  return std::min(now, impl_->active_at) - connection->waits.wait_of(bytes_behind);
+  return std::min(now, impl_->active_at) - connection->waits.wait_of(bytes_behind) -
+         connection->stall_of_input;
 }
 
 bool AsioTransport::has_hung_up(ConnectionId id) const {

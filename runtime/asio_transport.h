@@ -74,6 +74,7 @@ class AsioTransport final : public Transport {
   bool has_hung_up(ConnectionId connection) const override;
   void keep_output(ConnectionId connection) override;
   void pause_reading(ConnectionId connection) override;
+  void yield_reading(ConnectionId connection) override;
   void resume_reading(ConnectionId connection) override;
   size_t connections_max(const Listener& listener) const override;
   void count_as_refused(ConnectionId connection) override;

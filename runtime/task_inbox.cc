@@ -4,10 +4,10 @@
 
 namespace ringkv {
 
-void TaskInbox::post(std::function<void()> task) {
+void TaskInbox::post(Origin origin, std::function<void()> task) {
   {
     const std::lock_guard lock(mutex_);
-    posted_.push_back(std::move(task));
+    posted_.emplace_back(origin, std::move(task));
     if (posted_.size() > 1) return;
     has_posted_ = true;
   }
@@ -28,17 +28,27 @@ bool TaskInbox::wait_for_post(Duration timeout) {
   return posted_to_.wait_for(lock, timeout, [this] { return !posted_.empty(); });
 }
 
-void TaskInbox::run(size_t count) {
-  for (; count > 0 && has_tasks(); --count) {
-    if (taken_.empty()) {
-      const std::lock_guard lock(mutex_);
-      taken_.swap(posted_);
-      has_posted_ = false;
-    }
-    std::exchange(taken_[ran_], nullptr)();
-    if (++ran_ < taken_.size()) continue;
-    taken_.clear();
-    ran_ = 0;
+void TaskInbox::take_posted() {
+  {
+    const std::lock_guard lock(mutex_);
+    taken_.swap(posted_);
+    has_posted_ = false;
+  }
+  for (auto& [origin, task] : taken_) queues_[static_cast<size_t>(origin)].tasks.push_back(std::move(task));
+  taken_.clear();
+}
+
+void TaskInbox::run() {
+  for (Queue& queue : queues_) run(queue);
+}
+
+void TaskInbox::run(Queue& queue) {
+  for (size_t ran = 0; ran < kTasksATurn; ++ran) {
+    if (queue.tasks.empty() && has_posted_) take_posted();
+    if (queue.tasks.empty() || queue.slice.must_yield([this, &queue] { run(queue); })) return;
+    const std::function<void()> task = std::move(queue.tasks.front());
+    queue.tasks.pop_front();
+    task();
   }
 }
 

@@ -132,6 +132,9 @@ class Transport {
   // Only during an on_bytes() that leaves bytes unused. The connection is not read until those are offered
   // again.
   virtual void pause_reading(ConnectionId) {}
+  // Like pause_reading(), for a handler that only lets others have their turn. A stall of this process still
+  // counts for the connection's bytes in arrival_of().
+  virtual void yield_reading(ConnectionId connection) { pause_reading(connection); }
   // Offers them again soon, even if no output leaves.
   virtual void resume_reading(ConnectionId) {}
 

@@ -247,6 +247,11 @@ std::unique_ptr<AdmissionGate::Waiting> AdmissionGate::end_wait(Tracked& tracked
   return std::move(tracked.waiting);
 }
 
+std::optional<AdmissionGate::Number> AdmissionGate::take_turn(Time now) {
+  if (queue_.size() == 0 || slice_.must_yield([this] { advance(); })) return std::nullopt;
+  return queue_.take_turn(has_free_place(now));
+}
+
 // A start or a refusal may bring answers and new requests at once. This loop then goes on, so that nothing
 // recurses.
 void AdmissionGate::advance() {
@@ -255,7 +260,7 @@ void AdmissionGate::advance() {
     const Time now = parts_.clock.now();
     if (const std::optional<Number> late = queue_.overdue(now)) {
       refuse(requests_.at(*late), now);
-    } else if (const std::optional<Number> next = queue_.take_turn(has_free_place(now))) {
+    } else if (const std::optional<Number> next = take_turn(now)) {
       Tracked& tracked = requests_.at(*next);
       if (!drop_if_abandoned(tracked, now)) start(tracked, now);
     } else if (const std::optional<Number> surplus = queue_.surplus()) {

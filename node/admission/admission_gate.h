@@ -13,6 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/environment/time_slice.h"
 #include "base/requests/client_message.h"
 #include "base/security/principal.h"
 #include "base/statistics/metrics.h"
@@ -45,6 +46,7 @@ class AdmissionGate final : public AdmissionPlaces {
     // Asked about a write that has waited here for this long. See Doors::has_given_up().
     std::function<bool(ListenerId door, uint64_t connection, Duration waited)> has_given_up;
     std::function<bool()> is_cluster_idle = [] { return false; };
+    Turns& turns = Turns::timeless();
   };
 
   AdmissionGate(const Settings& settings, Parts parts);
@@ -117,6 +119,7 @@ class AdmissionGate final : public AdmissionPlaces {
   std::unique_ptr<Waiting> end_wait(Tracked& tracked, Time now);
   bool must_wait_for_pace(const ClientRequest& request, const Tracked& tracked, Time now);
   void end_pacing(Tracked& tracked);
+  std::optional<Number> take_turn(Time now);
   void advance();
   void start(Tracked& tracked, Time now);
   void refuse(Tracked& tracked, Time now);
@@ -141,6 +144,7 @@ class AdmissionGate final : public AdmissionPlaces {
   std::vector<Table::node_type> spares_;  // New requests reuse the memory of these entries.
   Number last_number_ = 0;
   bool is_advancing_ = false;
+  TimeSlice slice_{parts_.turns};  // for starting the requests that have waited
 
   // These three are sums of weights. The last two are parts of the first, and may overlap.
   size_t running_ = 0;

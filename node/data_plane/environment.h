@@ -4,6 +4,7 @@
 #include "base/environment/executor.h"
 #include "base/environment/log.h"
 #include "base/environment/random.h"
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/time.h"
 #include "storage/engine/engine.h"
@@ -17,6 +18,7 @@ struct Environment {
   Random& random;
   Log& log;
   EngineOpener open_engine;  // called off the loop
+  Turns& turns = Turns::timeless();
 };
 
 }  // namespace ringkv

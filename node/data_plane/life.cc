@@ -19,6 +19,8 @@ constexpr Duration kPaceGapOfAbsence = std::chrono::seconds(3);
 // These are percentages. RocksDB begins to delay writes at 80.
 constexpr uint32_t kBacklogToBeLeftBehind = 60;
 constexpr uint32_t kBacklogAheadOfOthers = 30;
+// A hash of this size takes the coordinator and a port a few milliseconds.
+constexpr size_t kReplicaStepBytes = size_t{64} << 10;
 
 bool has_unreachable_member(const RingView& view) {
   const std::vector<Member>& members = view.ring().description().members;
@@ -84,7 +86,8 @@ Life::Life(Environment& environment, NodeId self, const Options& options, const 
       replica_({.self = self,
                 .placement = {ring_->partitions(), settings.token},
                 .damage = std::move(opened.damage),
-                .leaf_limits = settings.leaf_limits},
+                .leaf_limits = settings.leaf_limits,
+                .step_bytes_max = kReplicaStepBytes},
                *ring_, store_, hints_, wholeness_),
       coordinator_({.self = self,
                     .boot = store_.actor().boot,
@@ -238,13 +241,23 @@ void Life::record(const MetaRecord& record, std::function<void()> then) {
 void Life::run_ready() {
   if (running_) return;
   running_ = true;
-  while (!ready_.empty()) {
+  while (!ready_.empty() || resume_replica()) {
     dispatching_.swap(ready_);
     for (Outgoing& outgoing : dispatching_)
       std::visit([&](auto& message) { dispatch(outgoing.to, message); }, outgoing.message);
     dispatching_.clear();
   }
   running_ = false;
+}
+
+// All messages of the replica's last step have been dispatched. Returns false if no further step follows now.
+bool Life::resume_replica() {
+  replica_.begin_step();
+  if (!replica_.has_backlog() || failed_ || slice_.must_yield([this] { run_ready(); })) return false;
+  MessageOutbox outbox;
+  replica_.resume(moment(), outbox);
+  perform(outbox);
+  return true;
 }
 
 void Life::run_tasks(MessageOutbox& outbox) {
@@ -282,7 +295,7 @@ void Life::on_peer_message(NodeId from, PeerMessage&& message) {
         }
       },
       message);
-  if (!outbox.empty()) perform(outbox);
+  perform(outbox);
 }
 
 Arrival Life::arrival(const Requester& requester, Time deadline) const {

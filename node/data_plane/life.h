@@ -14,6 +14,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/environment/time_slice.h"
 #include "base/requests/request_kinds.h"
 #include "base/ring/cluster_view.h"
 #include "node/data_plane/committer.h"
@@ -263,6 +264,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void dispatch(NodeId to, Message& message);
   void handle(Message& message);
   void run_ready();
+  bool resume_replica();
   void run_tasks(MessageOutbox& outbox);
   void flush(std::function<void(Status)> done);
   void withdraw_from_local_reader() const;
@@ -342,6 +344,7 @@ class Life final : public DataPlane, private Committer::Observer {
   std::vector<Outgoing> ready_;  // to be dispatched in this turn
   std::vector<Outgoing> dispatching_;
   bool running_ = false;
+  TimeSlice slice_{environment_.turns};  // for the replica's backlog
   EngineJobs jobs_{environment_.executor, *engine_};
   DiskStallWatch disk_stalls_;
   Committer committer_{environment_.clock, store_, jobs_, disk_stalls_, *this};

@@ -46,13 +46,14 @@ struct SpeakerOf {
 }  // namespace
 
 PeerDoor::PeerDoor(Transport& transport, const Clock& clock, Log& log, const PeerFaults& faults,
-                   PeerReception& reception, const PeerGuard& guard)
+                   PeerReception& reception, const PeerGuard& guard, Turns& turns)
     : transport_(transport),
       clock_(clock),
       log_(log),
       faults_(faults),
       reception_(reception),
-      guard_(guard) {}
+      guard_(guard),
+      turns_(turns) {}
 
 PeerDoor::Connection* PeerDoor::find(ConnectionId id) {
   const auto found = connections_.find(id);
@@ -60,8 +61,8 @@ PeerDoor::Connection* PeerDoor::find(ConnectionId id) {
 }
 
 void PeerDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& from) {
-  connections_.emplace(connection,
-                       Connection{from.address, Ungreeted{clock_.now() + kGreetWithin}, from.identity});
+  connections_.emplace(connection, Connection{from.address, Ungreeted{clock_.now() + kGreetWithin},
+                                              TimeSlice(turns_), from.identity});
   ++statistics_.connections_now;
   ++statistics_.connections_total;
 }
@@ -71,6 +72,7 @@ size_t PeerDoor::on_bytes(ConnectionId id, std::string_view available) {
   while (used < available.size()) {
     Connection* connection = find(id);  // anew each time: what a message leads to may have ended it
     if (connection == nullptr || std::holds_alternative<Silenced>(connection->state)) return available.size();
+    if (connection->slice.must_yield_input(transport_, id)) return used;
     const bool welcomed = std::holds_alternative<Welcomed>(connection->state);
     const size_t frame_bytes_max = welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/environment/log.h"
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/time.h"
 #include "gossip/greeting.h"
@@ -49,7 +50,8 @@ class PeerDoor final : public ListenerHandler {
   };
 
   PeerDoor(Transport& transport, const Clock& clock, Log& log, const PeerFaults& faults,
-           PeerReception& reception, const PeerGuard& guard = PeerGuard::none());
+           PeerReception& reception, const PeerGuard& guard = PeerGuard::none(),
+           Turns& turns = Turns::timeless());
 
   // Ends the connections of every other life of the node.
   void keep_only(NodeId node, Boot boot);
@@ -94,6 +96,7 @@ class PeerDoor final : public ListenerHandler {
   struct Connection {
     Address from;
     std::variant<Ungreeted, Judged, Joining, Silenced, Welcomed> state;
+    TimeSlice slice;
     VerifiedIdentity proved = {};
     std::optional<Time> plain_until = {};  // It was accepted before the cluster enabled TLS.
   };
@@ -122,6 +125,7 @@ class PeerDoor final : public ListenerHandler {
   const PeerFaults& faults_;
   PeerReception& reception_;
   const PeerGuard& guard_;
+  Turns& turns_;
   RefusalLog refusals_{log_, "node"};
   PeerCodec codec_;
 

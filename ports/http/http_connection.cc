@@ -78,7 +78,8 @@ size_t HttpConnection::serve(std::string_view available) {
       const size_t unsent_max = is_kept_out_of_budget(caller_, shared_.node.gatekeeper)
                                     ? DoorBudget::kSmallBytesMax
                                     : kUnsentBytesMax;
-      if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > unsent_max)
+      if (++requests > kRequestsPerTurnMax || shared_.node.transport.unsent_bytes(id_) > unsent_max ||
+          slice_.must_yield_input(shared_.node.transport, id_))
         return used + hold_input(available.size() - used);
       framing_ = {};
       enter(State::kHeader, kHeaderWithin);

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <variant>
 
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/security/principal.h"
 #include "base/time.h"
@@ -104,6 +105,7 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   bool drops_input_ = false;
   size_t counted_body_bytes_ = 0;  // body bytes of the current request that `progress_` has counted
   ProgressWatch progress_;
+  TimeSlice slice_{shared_.node.turns};
 };
 
 }  // namespace ringkv

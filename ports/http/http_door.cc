@@ -38,7 +38,7 @@ HttpDoor::HttpDoor(const DoorSurroundings& node, const std::vector<std::string>&
   add_key_routes(routes(), operations, node.budget);
   add_count_route(routes(), node.clock);
   add_watch_route(routes(), node.budget);
-  add_batch_route(routes(), operations, node.clock, node.budget);
+  add_batch_route(routes(), operations, node.clock, node.budget, node.turns);
   add_update_route(routes(), operations);
   add_atomic_route(routes(), operations);
   const auto reports = std::make_shared<SharedReports>(node.clock);

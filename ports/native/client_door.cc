@@ -25,7 +25,8 @@ ClientDoor::ClientDoor(const DoorSurroundings& node, WelcomeOf welcome)
       welcome_(std::move(welcome)),
       service_(node.service),
       budget_(node.budget),
-      gatekeeper_(node.gatekeeper) {}
+      gatekeeper_(node.gatekeeper),
+      turns_(node.turns) {}
 
 void ClientDoor::answer(const Requester& requester, const ClientReply& reply) {
   const auto connection = connections_.find(requester.connection);
@@ -87,7 +88,8 @@ void ClientDoor::on_accepted(ConnectionId connection, ListenerId, const Remote& 
                                               .proved = from.identity,
                                               .greet_by = clock_.now() + kGreetWithin,
                                               .login = {gatekeeper_, clock_},
-                                              .hang_up = {transport_, clock_, connection}});
+                                              .hang_up = {transport_, clock_, connection},
+                                              .slice = TimeSlice(turns_)});
   budget_.add(connection, cat("client ", from.address), [this, connection] {
     ++statistics_.dropped_slow_readers;
     end(connection);
@@ -104,7 +106,7 @@ size_t ClientDoor::on_bytes(ConnectionId id, std::string_view available) {
     if (transport_.unsent_bytes(id) > kUnsentBytesMax) return used;
     Connection& connection = at->second;
     if (connection.upload.refused) used += drop_refused(id, connection, available.size() - used);
-    if (used == available.size()) return used;
+    if (used == available.size() || connection.slice.must_yield_input(transport_, id)) return used;
     const size_t frame_bytes_max = connection.welcomed ? kFrameBytesMax : kUnauthenticatedFrameBytesMax;
     const Result<std::optional<Frame>> frame = read_frame(available.substr(used), frame_bytes_max);
     if (!frame.ok()) {

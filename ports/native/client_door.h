@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/environment/log.h"
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/requests/client_message.h"
 #include "base/statistics/metrics.h"
@@ -83,6 +84,7 @@ class ClientDoor final : public RequestDoor {
     bool is_closed = false;  // by its client; it is kept until all its requests are answered
     LoginWatch login;
     HangUpWatch hang_up;
+    TimeSlice slice;
   };
 
   // A client's id counts only within one token, so that nobody can end the connections of another.
@@ -112,6 +114,7 @@ class ClientDoor final : public RequestDoor {
   RequestService& service_;
   DoorBudget& budget_;
   const Gatekeeper& gatekeeper_;
+  Turns& turns_;
   WireCodec codec_;
   std::unordered_map<ConnectionId, Connection> connections_;
   std::map<ClientKey, ConnectionId> by_client_;

@@ -69,6 +69,14 @@ bool RespConnection::has_room() const {
          node().transport.unsent_bytes(session_.id) <= unsent_max;
 }
 
+// Parsing commands and submitting their requests share one slice.
+bool RespConnection::must_yield() {
+  return slice_.must_yield([this] {
+    node().transport.resume_reading(session_.id);
+    shared_from_this()->advance();
+  });
+}
+
 // The transport moves the rest of its input whenever some is used. Doing that for each part of a long
 // pipeline would take quadratic time, so used bytes are reported once they are a fair share of the input.
 size_t RespConnection::on_bytes(std::string_view available) {
@@ -112,6 +120,10 @@ size_t RespConnection::serve(std::string_view available) {
   size_t used = 0;
   for (int commands = 0; commands < kRespCommandsPerTurnMax; ++commands) {
     if (state_ != State::kOpen || used == available.size() || !has_room()) break;
+    if (must_yield()) {
+      node().transport.yield_reading(session_.id);
+      break;
+    }
     const Result<size_t> taken = parser_.read(available.substr(used), !must_log_in());
     if (!taken.ok()) {
       refuse_and_close(taken.status());
@@ -266,6 +278,7 @@ void RespConnection::advance() {
   if (std::exchange(is_advancing_, true)) return;
   while (state_ != State::kEnded) {
     if (!shared_.outbox.empty()) {
+      if (must_yield()) break;
       RespRequest next = std::move(shared_.outbox.front());
       shared_.outbox.pop_front();
       // A write that was held back may have outlasted its run.
@@ -378,7 +391,7 @@ void RespConnection::check_progress(const DoorTick& tick) {
   const bool holds_memory = state_ == State::kClosing || !postponed_reads_.empty() ||
                             waiting_bytes_ + parser_.held_bytes() > DoorBudget::kSmallBytesMax ||
                             dispatcher_.held_bytes() > kRespIdleTransactionBytesMax;
-  if (waits_for_node() || !holds_memory) return progress_.begin_window(tick.now);
+  if (waits_for_node() || slice_.has_yielded() || !holds_memory) return progress_.begin_window(tick.now);
   const bool is_stuck =
       is_pipeline_full() && unsent > 0;  // The client can't send, and may read only afterwards.
   if (!progress_.is_too_slow(tick, must_read && !is_stuck ? kReadingWindow : ProgressWatch::kUploadWindow))

@@ -10,10 +10,12 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/environment/time_slice.h"
 #include "base/environment/transport.h"
 #include "base/requests/client_message.h"
 #include "base/time.h"
@@ -31,7 +33,7 @@
 
 namespace ringkv {
 
-class RespConnection {
+class RespConnection : public std::enable_shared_from_this<RespConnection> {
  public:
   // If the cluster requires a token, a client must send it within this time.
   static constexpr std::chrono::seconds kLoginWithin{10};
@@ -78,6 +80,7 @@ class RespConnection {
   bool is_pipeline_full() const;
   bool must_pause_reading() const { return must_save_memory() || is_pipeline_full(); }
   bool has_room() const;
+  bool must_yield();
   void notice_hang_up();
   void drop_abandoned_input();
   size_t serve(std::string_view available);
@@ -131,6 +134,7 @@ class RespConnection {
   LoginWatch login_;
   HangUpWatch hang_up_;
   ProgressWatch progress_;
+  TimeSlice slice_{node().turns};
 };
 
 }  // namespace ringkv

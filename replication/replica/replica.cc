@@ -225,6 +225,7 @@ Result<Replica::Step> Replica::try_to_apply(StampPut& put, const Attempt& attemp
     // An update need not wait if the staged record is at hand, so the updates of a hot key share commits.
     held = find_values(attempt, newest, /*takes_staged=*/put.update != nullptr);
     if (!held.ok() || !held->has_value()) return waits_or_fails(held);
+    step_bytes_ += newest.content_bytes;
   }
   apply(put, newest, held->has_value() ? &**held : nullptr, attempt.moment.wall_now, attempt.outbox);
   return Step::kDone;
@@ -390,6 +391,10 @@ void Replica::run_latch(const KeyIdentity& key, const StoredRecord* stored, Time
     if (try_change(changes.front(), stored, now, wall_now, outbox) == Step::kWaits) return;
     latched_bytes_ -= latched;
     changes.pop_front();
+    step_bytes_ += kStepBytesOfWaiter;
+    if (changes.empty() || !is_step_full()) continue;
+    latches_waiting_.emplace(committed_, key);
+    return;
   }
   latches_.erase(latch);
 }
@@ -713,14 +718,29 @@ void Replica::on_latch_read(const LatchRead& latch, RecordRead&& read, Moment mo
   run_latch(latch.key, &stored, moment.now, moment.wall_now, outbox);
 }
 
-// Readers first: what a latch stages would hold back their answers.
 void Replica::on_committed(BatchNumber batch, Time now, WallMicros wall_now, MessageOutbox& outbox) {
-  let_readers_go(batch, outbox);
-  while (!latches_waiting_.empty() && latches_waiting_.begin()->first <= batch) {
+  committed_ = batch;
+  resume({now, wall_now}, outbox);
+}
+
+bool Replica::has_backlog() const {
+  const auto is_due = [this](const auto& waiting) {
+    return !waiting.empty() && waiting.begin()->first <= committed_;
+  };
+  return is_due(gets_waiting_) || is_due(answers_waiting_) || is_due(latches_waiting_);
+}
+
+// Readers first: what a latch stages would hold back their answers. The latches have a step's bytes for
+// themselves, so that readers can't starve them.
+void Replica::resume(Moment moment, MessageOutbox& outbox) {
+  let_readers_go(committed_, outbox);
+  const size_t bytes_of_readers = std::exchange(step_bytes_, 0);
+  while (!is_step_full() && !latches_waiting_.empty() && latches_waiting_.begin()->first <= committed_) {
     const KeyIdentity key = latches_waiting_.begin()->second;
     latches_waiting_.erase(latches_waiting_.begin());
-    run_latch(key, nullptr, now, wall_now, outbox);
+    run_latch(key, nullptr, moment.now, moment.wall_now, outbox);
   }
+  step_bytes_ += bytes_of_readers;
 }
 
 }  // namespace ringkv

@@ -3,7 +3,7 @@
 // A key changes in two ways, a stamp and a merge, and both are serial per key: a latch covers read, decision
 // and hand-over to the commit thread, so that each sees the record with all changes before it, committed or
 // not. Reads see committed state only: one waits while its key is being written (the engine shows a write
-// before it is synced), once. What may have to wait for the disk goes out as ReadRecord or ReadSlice and
+// before it is synced). What may have to wait for the disk goes out as ReadRecord or ReadSlice and
 // comes back.
 //
 // ReplicaRuns splits each run into such changes.
@@ -53,6 +53,7 @@ class Replica final : public OwnReplica, private KeyChanges {
     std::string damage;             // why it isn't whole, where files were damaged: named where it refuses
     LeafLimits leaf_limits = {};
     size_t keys_before_run_max = 16'384;  // A run of imports gets OVERLOADED while so many wait for the disk.
+    size_t step_bytes_max = SIZE_MAX;     // With a limit, the owner must call begin_step() and resume().
   };
 
   // All are borrowed and outlive the replica; the ring until the next set_ring.
@@ -103,6 +104,13 @@ class Replica final : public OwnReplica, private KeyChanges {
 
   // The batch and all before it are on disk.
   void on_committed(BatchNumber batch, Time now, WallMicros wall_now, MessageOutbox& outbox);
+
+  // A step ends once its gets and updates have handled Settings::step_bytes_max of records. Further gets, and
+  // what has waited for a commit or a key, then form a backlog. The owner begins a step when it has delivered
+  // the messages of the one before, so that it can measure their time.
+  void begin_step() { step_bytes_ = 0; }
+  bool has_backlog() const;
+  void resume(Moment moment, MessageOutbox& outbox);
 
   size_t waiting() const {
     return latches_.size() + reads_.size() + gets_waiting_.size() + scans_waiting_.size() +
@@ -181,6 +189,10 @@ class Replica final : public OwnReplica, private KeyChanges {
     size_t bytes = 0;  // of its records
   };
 
+  // Each get or change that has waited counts as so many bytes of a step, besides its record.
+  static constexpr size_t kStepBytesOfWaiter = 256;
+
+  bool is_step_full() const { return step_bytes_ >= settings_.step_bytes_max; }
   static Time deadline_of(const Change& change);
   static size_t bytes_of(const Change& change);
   static bool needs_values(const StampPut& put, const RecordHead& newest);
@@ -306,8 +318,9 @@ class Replica final : public OwnReplica, private KeyChanges {
   std::multimap<BatchNumber, ReadSlice> scans_waiting_;
   std::multimap<BatchNumber, WaitingAnswer> answers_waiting_;
   std::multimap<BatchNumber, KeyIdentity> latches_waiting_;
-  size_t waiting_bytes_ = 0;     // of records that those gets and answers hold
-  uint64_t answered_bytes_ = 0;  // of all records that gets were given
+  size_t waiting_bytes_ = 0;   // of records that those gets and answers hold
+  BatchNumber committed_ = 0;  // What waits for this batch or an earlier one is the backlog.
+  size_t step_bytes_ = 0;
 };
 
 }  // namespace ringkv

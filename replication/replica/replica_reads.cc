@@ -169,9 +169,13 @@ SumLeaf Replica::leaf_check_for(const Get& get) const {
   return store_.is_leaf_verified(leaf) ? SumLeaf::kIfAbsent : SumLeaf::kAlways;
 }
 
-// Of committed state: it waits, once, while the key is being written.
+// A get sees committed state, so it waits while its key is being written.
 void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
+  if (is_step_full()) {
+    gets_waiting_.emplace(committed_, WaitingGet{std::move(waiting), std::nullopt});
+    return;
+  }
   const BatchNumber batch = store_.being_written(asked.place);
   bool awaits_commit = batch != 0;
   if (planted(Plant::kReadUncommitted)) awaits_commit = false;
@@ -232,7 +236,7 @@ void Replica::answer(const Get& get, const Status& status, const StoredRecord& s
       reply.mark = store_.floors().floor(get.get.place.partition).highest_mark();
     store_.restore(reply.record.context, reply.mark);
     if (travels || is_large_record(stored.bytes())) make_excerpt(get.get, reply);
-    if (!get.get.digest) answered_bytes_ += reply.excerpt.empty() ? bytes : reply.excerpt.size();
+    if (!get.get.digest) step_bytes_ += reply.excerpt.empty() ? bytes : reply.excerpt.size();
   } else if (read.status().code() == StatusCode::kCorruption) {
     reply.status = corruption(cat("key ", display_key(get.get.key), ": ", read.status().message()));
   } else {
@@ -304,27 +308,24 @@ bool Replica::may_wait(size_t bytes) const {
 
 Status Replica::too_much_waits() { return overloaded("too many large answers wait for one commit"); }
 
-// Each get is given a copy of its record, all of them in this one step: there is a limit to that.
 void Replica::let_readers_go(BatchNumber batch, MessageOutbox& outbox) {
-  while (!answers_waiting_.empty() && answers_waiting_.begin()->first <= batch) {
+  while (!is_step_full() && !answers_waiting_.empty() && answers_waiting_.begin()->first <= batch) {
     WaitingAnswer& waiting = answers_waiting_.begin()->second;
     waiting_bytes_ -= waiting.bytes;
+    step_bytes_ += waiting.bytes;
     outbox.send(waiting.to, std::move(waiting.message));
     answers_waiting_.erase(answers_waiting_.begin());
   }
-  const uint64_t answered_bytes_max = answered_bytes_ + settings_.held_bytes_max;
-  while (!gets_waiting_.empty() && gets_waiting_.begin()->first <= batch) {
+  while (!is_step_full() && !gets_waiting_.empty() && gets_waiting_.begin()->first <= batch) {
     WaitingGet waiting = std::move(gets_waiting_.begin()->second);
     gets_waiting_.erase(gets_waiting_.begin());
     if (waiting.record) {
       waiting_bytes_ -= waiting.record->bytes().size();
       answer(waiting.get, {}, *waiting.record, outbox);
-    } else if (answered_bytes_ >= answered_bytes_max && !waiting.get.get.digest) {
-      answer(waiting.get, too_much_waits(), {}, outbox);
     } else {
-      // Nothing is being written now, so it doesn't wait again.
       answer_or_read(std::move(waiting.get), outbox);
     }
+    step_bytes_ += kStepBytesOfWaiter;
   }
   while (!scans_waiting_.empty() && scans_waiting_.begin()->first <= batch) {
     begin_read(std::move(scans_waiting_.begin()->second), outbox);

@@ -154,6 +154,16 @@ TEST(AsioRuntime, AFloodOfPostsDoesNotHoldUpTheTurn) {
   runtime.stop();
 }
 
+TEST(AsioRuntime, APostponedStepFollowsTheEndOfTheNextTurn) {
+  CountingLoop loop;
+  AsioRuntime runtime("test", 0);
+  std::promise<int> turns;
+  runtime.post([&] { runtime.turns().postpone([&] { turns.set_value(loop.turns); }); });
+  runtime.start(loop);
+  EXPECT_EQ(turns.get_future().get(), 2);
+  runtime.stop();
+}
+
 TEST(AsioRuntime, WorkRunsElsewhereAndItsContinuationOnTheLoop) {
   CountingLoop loop;
   AsioRuntime runtime("test", 2);

@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include <chrono>
+
 #include "base/environment/listeners.h"
 #include "tests/runtime/support/loop_fixture.h"
 #include "tests/runtime/support/raw_socket.h"
@@ -273,6 +275,31 @@ TEST_F(AsioTransportOnLoopback, AConnectionDoesNotKeepTheMemoryOfALargeAnswer) {
   ASSERT_EQ(peer.receive(kAnswerBytes).size(), kAnswerBytes);
 
   EXPECT_LT(on_loop([&] { return runtime.transport().output(connection).capacity(); }), size_t{1} << 20);
+}
+
+TEST_F(AsioTransportOnLoopback, InputThatWasLeftForOthersKeepsItsAgeAndComesBeforeTheEnd) {
+  constexpr Duration kStall = std::chrono::seconds(5);
+  static Time time;
+  auto& transport = dynamic_cast<AsioTransport&>(runtime.transport());
+  Duration age{};
+  events.use_bytes = [&](ConnectionId connection, std::string_view available) -> size_t {
+    if (available == "b") {
+      age = time - transport.arrival_of(connection, 0, time);
+    } else {
+      time += kStall;
+      transport.yield_reading(connection);
+      runtime.turns().postpone([&transport, connection] { transport.resume_reading(connection); });
+    }
+    return 1;
+  };
+  start();
+  on_loop([&] { transport.count_stalls([] { return time; }); });
+  ASSERT_TRUE(RawSocket(address).send("ab"));
+
+  ASSERT_TRUE(events.wait_until([&] { return !events.closed.empty(); }));
+
+  EXPECT_EQ(events.received.begin()->second, "ab");
+  EXPECT_GE(age, kStall);
 }
 
 }  // namespace

@@ -96,12 +96,12 @@ Result<std::vector<HttpBatchRun::Operation>> batch_operations_of(HttpCall& call)
 }  // namespace
 
 void add_batch_route(HttpRoutes& routes, const std::shared_ptr<KeyOperations>& operations, const Clock& clock,
-                     DoorBudget& budget) {
-  const auto handle = [operations, &clock, &budget](const HttpCallPtr& call) {
+                     DoorBudget& budget, Turns& turns) {
+  const auto handle = [operations, &clock, &budget, &turns](const HttpCallPtr& call) {
     const Duration timeout = call->timeout();
     Result<std::vector<HttpBatchRun::Operation>> batch = batch_operations_of(*call);
     if (call->failed(batch.status())) return;
-    std::make_shared<HttpBatchRun>(call, operations, clock, budget, *std::move(batch), timeout)->run();
+    std::make_shared<HttpBatchRun>(call, operations, clock, budget, turns, *std::move(batch), timeout)->run();
   };
   // The node checks the role of each write.
   routes.add({.method = "POST",

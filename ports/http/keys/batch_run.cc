@@ -40,12 +40,14 @@ std::string batch_result_json(const HttpResponse& response) {
 }  // namespace
 
 HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock,
-                           DoorBudget& budget, std::vector<Operation> operations, Duration timeout)
+                           DoorBudget& budget, Turns& turns, std::vector<Operation> operations,
+                           Duration timeout)
     : call_(std::move(call)),
       keys_(std::move(keys)),
       clock_(clock),
       budget_(budget),
-      deadline_(call_->arrived_at + timeout) {
+      deadline_(call_->arrived_at + timeout),
+      slice_(turns) {
   for (Operation& operation : operations) steps_.push_back({.operation = std::move(operation)});
   std::unordered_map<std::string_view, size_t> first_step_of;
   for (size_t i = 0; i < steps_.size(); ++i) {
@@ -59,12 +61,13 @@ HttpBatchRun::HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys
 void HttpBatchRun::run() {
   if (std::exchange(running_, true)) return;
   while (!ready_.empty() && has_room_for(steps_[ready_.front()])) {
+    if (slice_.must_yield([self = shared_from_this()] { self->run(); })) break;
     const size_t index = ready_.front();
     ready_.pop_front();
     start(index);
   }
   running_ = false;
-  if (under_way_ == 0) respond();
+  if (under_way_ == 0 && ready_.empty()) respond();
 }
 
 bool HttpBatchRun::has_room_for(const Step& step) const {

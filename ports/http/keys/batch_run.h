@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/environment/time_slice.h"
 #include "base/time.h"
 #include "client/api/calls/key_order.h"
 #include "ports/door_budget.h"
@@ -25,7 +26,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
 
   // The timeout is for the whole batch.
   HttpBatchRun(HttpCallPtr call, std::shared_ptr<KeyOperations> keys, const Clock& clock, DoorBudget& budget,
-               std::vector<Operation> operations, Duration timeout);
+               Turns& turns, std::vector<Operation> operations, Duration timeout);
 
   // Responds to the call when all operations have their results.
   void run();
@@ -49,6 +50,7 @@ class HttpBatchRun : public std::enable_shared_from_this<HttpBatchRun> {
   const Clock& clock_;
   DoorBudget& budget_;
   const Time deadline_;
+  TimeSlice slice_;
   std::vector<Step> steps_;
   KeyOrder<size_t> order_;
   std::deque<size_t> ready_;

@@ -46,6 +46,8 @@ class FakeTransport final : public Transport {
     ++looks_for_hang_ups;
     return hung_up.contains(connection);
   }
+  void yield_reading(ConnectionId connection) override { yielded.insert(connection); }
+  void resume_reading(ConnectionId connection) override { resumed.insert(connection); }
   void close(ConnectionId connection) override {
     const auto found = open.extract(connection);
     if (!found.empty()) last_words[connection] = found.mapped();
@@ -65,6 +67,8 @@ class FakeTransport final : public Transport {
   std::vector<ConnectionId> closed;
   std::map<ConnectionId, std::string> last_words;  // of those that were closed
   std::set<ConnectionId> hung_up;
+  std::set<ConnectionId> yielded;
+  std::set<ConnectionId> resumed;
   mutable int looks_for_hang_ups = 0;
   ConnectionId last = 0;
   size_t unsent = 0;  // of every connection

@@ -2,6 +2,7 @@
 
 #include <cstring>
 
+#include "tests/base/support/fake_turns.h"
 #include "tests/node/support/peer_door_transcript.h"
 
 namespace ringkv {
@@ -26,6 +27,21 @@ TEST_F(PeerDoorTranscript, WhoIsWelcomeIsHeardAndNamed) {
   EXPECT_EQ(std::get<ReplicaGet>(reception.heard[0].message).request, 5U);
   EXPECT_EQ(std::get<ReplicaGet>(reception.heard[0].message).deadline, clock.now() + seconds(1));
   EXPECT_EQ(std::get<ReplicaGet>(reception.heard[1].message).request, 6U);
+}
+
+TEST_F(PeerDoorTranscript, MessagesWaitOnceTheConnectionsSliceIsUsedUp) {
+  FakeTurns turns;
+  door.emplace(transport, clock, log, faults, reception, PeerGuard::none(), turns);
+  const ConnectionId connection = greeted();
+  turns.work(TimeSlice::kLength);
+
+  EXPECT_EQ(say(connection, get(5)), 0U);
+  EXPECT_TRUE(transport.yielded.contains(connection));
+
+  turns.resume();
+  EXPECT_TRUE(transport.resumed.contains(connection));
+  say(connection, get(5));
+  EXPECT_EQ(heard(), 1U);
 }
 
 TEST_F(PeerDoorTranscript, AStreamMayBreakAnywhere) {

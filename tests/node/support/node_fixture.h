@@ -11,6 +11,7 @@
 #include "node/node.h"
 #include "storage/engine/memory_engine.h"
 #include "tests/base/support/fake_transport.h"
+#include "tests/base/support/fake_turns.h"
 
 namespace ringkv {
 
@@ -29,7 +30,8 @@ class NodeFixture {
                     [this](OpenMode mode) {
                       ++openings;
                       return open_engine(mode);
-                    }},
+                    },
+                    turns},
         Node::Settings{
             .options = {.disk_reserve_bytes = disk_reserve_bytes_},
             .identity = {NodeId{1}, DiskId{2}, ClusterId{3}, "n1"},
@@ -112,6 +114,7 @@ class NodeFixture {
   LocalReader local_reader{clock};
   FakeTransport transport;
   HeldExecutor executor;
+  FakeTurns turns;
   SeededRandom random{1};
   NoLog log;
   uint64_t operations = 0;
