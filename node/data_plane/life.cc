@@ -241,7 +241,7 @@ void Life::record(const MetaRecord& record, std::function<void()> then) {
 void Life::run_ready() {
   if (running_) return;
   running_ = true;
-  while (!ready_.empty() || resume_replica()) {
+  while (!ready_.empty() || resume_backlog()) {
     dispatching_.swap(ready_);
     for (Outgoing& outgoing : dispatching_)
       std::visit([&](auto& message) { dispatch(outgoing.to, message); }, outgoing.message);
@@ -251,10 +251,12 @@ void Life::run_ready() {
 }
 
 // All messages of the replica's last step have been dispatched. Returns false if no further step follows now.
-bool Life::resume_replica() {
+bool Life::resume_backlog() {
   replica_.begin_step();
-  if (!replica_.has_backlog() || failed_ || slice_.must_yield([this] { run_ready(); })) return false;
+  const bool has_backlog = replica_.has_backlog() || !costly_replies_.empty();
+  if (!has_backlog || failed_ || slice_.must_yield([this] { run_ready(); })) return false;
   MessageOutbox outbox;
+  if (!costly_replies_.empty()) outbox.apart([&] { deliver(costly_replies_.take(), outbox); });
   replica_.resume(moment(), outbox);
   perform(outbox);
   return true;
@@ -319,7 +321,12 @@ void Life::on_message(NodeId, ReplicaPutAck&& ack, MessageOutbox& outbox) {
   coordinator_.on(ack, moment(), outbox);
 }
 
-void Life::on_message(NodeId, ReplicaGetReply&& reply, MessageOutbox& outbox) {
+void Life::on_message(NodeId from, ReplicaGetReply&& reply, MessageOutbox& outbox) {
+  if (from == self_) costly_replies_.note(reply);
+  if (from == self_ || !costly_replies_.hold(reply)) deliver(std::move(reply), outbox);
+}
+
+void Life::deliver(ReplicaGetReply&& reply, MessageOutbox& outbox) {
   if (core_of(reply.request) == AskingCore::kRegisters)
     return registers_.on(std::move(reply), moment(), outbox);
   coordinator_.on(std::move(reply), moment(), outbox);

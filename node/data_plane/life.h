@@ -19,6 +19,7 @@
 #include "base/ring/cluster_view.h"
 #include "node/data_plane/committer.h"
 #include "node/data_plane/corrected_clock.h"
+#include "node/data_plane/costly_replies.h"
 #include "node/data_plane/data_plane.h"
 #include "node/data_plane/disk_stall_watch.h"
 #include "node/data_plane/environment.h"
@@ -264,7 +265,8 @@ class Life final : public DataPlane, private Committer::Observer {
   void dispatch(NodeId to, Message& message);
   void handle(Message& message);
   void run_ready();
-  bool resume_replica();
+  bool resume_backlog();
+  void deliver(ReplicaGetReply&& reply, MessageOutbox& outbox);
   void run_tasks(MessageOutbox& outbox);
   void flush(std::function<void(Status)> done);
   void withdraw_from_local_reader() const;
@@ -344,7 +346,8 @@ class Life final : public DataPlane, private Committer::Observer {
   std::vector<Outgoing> ready_;  // to be dispatched in this turn
   std::vector<Outgoing> dispatching_;
   bool running_ = false;
-  TimeSlice slice_{environment_.turns};  // for the replica's backlog
+  CostlyReplies costly_replies_;
+  TimeSlice slice_{environment_.turns};  // for those replies and the replica's backlog
   EngineJobs jobs_{environment_.executor, *engine_};
   DiskStallWatch disk_stalls_;
   Committer committer_{environment_.clock, store_, jobs_, disk_stalls_, *this};
