@@ -413,7 +413,7 @@ class QuorumExploration {
       const auto event = stamped_.find(version.dot);
       ASSERT_NE(event, stamped_.end());
       EXPECT_EQ(version.value, event->second.version.value) << "I6";
-      EXPECT_FALSE(operations_[event->second.operation - 1].failed) << "I5: of " << version.value;
+      EXPECT_FALSE(operations_[event->second.operation - 1].failed) << "I5: of " << version.value.view();
     }
   }
 

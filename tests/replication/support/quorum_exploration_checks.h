@@ -110,7 +110,7 @@ inline void QuorumExploration::check_not_deleted(const Get& get, const Seen& see
     for (const Dot& by : superseders_[dot]) {
       const Operation& operation = operations_.at(stamped_.at(by).operation - 1);
       EXPECT_FALSE(operation.acknowledged && must_be_seen(operation, get))
-          << "I2: " << stamped_.at(dot).version.value << " came back";
+          << "I2: " << stamped_.at(dot).version.value.view() << " came back";
     }
   }
 }
