@@ -43,8 +43,8 @@ Adds read_adds(bool has_cells, const ValueBytes& bytes, const std::vector<Actor>
   return adds;
 }
 
-void write_entry(bool has_cells, std::string_view name, const Adds& adds, const std::vector<Actor>& actors,
-                 std::string& bytes) {
+void encode_entry(bool has_cells, std::string_view name, const Adds& adds, const std::vector<Actor>& actors,
+                  std::string& bytes) {
   ByteWriter out(bytes);
   out.string(name);
   out.varint(adds.size());
@@ -192,7 +192,7 @@ std::shared_ptr<const EntryIndex> EntryTable::write(const ActorUses& uses, std::
     copied = is_at(position, name) ? position + 1 : position;
     if (adds.empty()) continue;
     index.offsets.push_back(static_cast<uint32_t>(out.size() - start));
-    write_entry(has_cells_, name, adds, index.actors, out);
+    encode_entry(has_cells_, name, adds, index.actors, out);
   }
   copy_entries(copied, encoded_size(), start, index, out);
   CHECK(index.offsets.size() == size_);
@@ -208,7 +208,7 @@ void EntryTable::copy_entries(size_t first, size_t end, size_t start, EntryIndex
   if (index.actors != index_->actors) {
     for (size_t position = first; position < end; ++position) {
       index.offsets.push_back(static_cast<uint32_t>(out.size() - start));
-      write_entry(has_cells_, name_at(position), adds_at(position), index.actors, out);
+      encode_entry(has_cells_, name_at(position), adds_at(position), index.actors, out);
     }
     return;
   }

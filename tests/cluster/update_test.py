@@ -106,16 +106,23 @@ class Kvctl(unittest.TestCase):
         self.assertEqual(self.ok("--bucket", "copy", "incr", "counter"), "4\n")
 
     def test_load_names_a_wrong_hash_or_set(self):
-        too_many = [b64(b"%d" % number) for number in range(100_001)]
         for fields, message in (({"type": "hash"}, "needs fields_b64"), ({"members_b64": ["YQ=="]}, "the type set"),
                                 ({"type": "set", "members_b64": []}, "at least one member"),
-                                ({"type": "set", "members_b64": [1]}, "a member in members_b64"),
-                                ({"type": "set", "members_b64": too_many}, "100001 entries")):
+                                ({"type": "set", "members_b64": [1]}, "a member in members_b64")):
             with self.subTest(message):
                 answer = self.node.kvctl("load", "-", stdin=lines_of({"key_b64": b64(b"wrong"), **fields}))
                 self.assertNotEqual(answer.returncode, DONE)
                 self.assertIn(message, answer.stderr.decode())
                 self.assertEqual(self.node.kvctl("get", "wrong").returncode, NOT_FOUND)
+
+    def test_load_takes_a_set_that_has_outgrown_the_limit_of_writes(self):
+        members = [b64(b"%d" % number) for number in range(100_001)]
+        line = {"key_b64": b64(b"outgrown"), "type": "set", "members_b64": members}
+        self.ok("bucket", "create", "merged")
+        answer = self.node.kvctl("--bucket", "merged", "load", "-", stdin=lines_of(line))
+        self.assertEqual(answer.returncode, DONE)
+        self.assertIn("split it over several keys", answer.stderr.decode())
+        self.assertEqual(set(json.loads(self.ok("--bucket", "merged", "dump"))["members_b64"]), set(members))
 
 
 class Increments:

@@ -167,8 +167,9 @@ class Updates(unittest.TestCase):
             self.update("full", *sadd(*range(first, first + 1000)))
         self.assert_error(self.post("full", *sadd("more")), 413, "TOO_LARGE", "100,000 entries")
         self.assertEqual(self.update("full", *sadd(0), {"op": "srem", "member": "1"}, *sadd("more")), [0, 1, 1])
-        self.update("heavy", {"op": "hset", "field": "f", "value": "v" * (10 * 2**20 - 1)})
-        self.assert_error(self.post("heavy", incr(field="g")), 413, "TOO_LARGE", "1 MiB")
+        for field in "ef":
+            self.update("heavy", {"op": "hset", "field": field, "value": "v" * (5 * 2**20 - 1)})
+        self.assert_error(self.post("heavy", incr(field="g")), 413, "TOO_LARGE", "10 MiB")
         self.assert_error(self.post("many", *[incr()] * 1001), 413, "TOO_LARGE", "at most 1000")
 
     def test_a_last_writer_wins_bucket_refuses_updates(self):

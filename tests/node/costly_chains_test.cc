@@ -4,9 +4,11 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/requests/update_codec.h"
 #include "base/text.h"
+#include "replication/coordinator/shared_stamps.h"
 #include "tests/node/support/node_fixture.h"
 
 namespace ringkv {
@@ -75,9 +77,11 @@ TEST_F(CostlyChains, OfUpdatesThatHaveWaitedForTheirKey) {
   start();
   const auto stamps = [this] { return node->life()->store().counter(); };
   disk.set_blocking_share(1, 0);
+  // These are too many to share a stamp with other updates.
+  std::vector<Operation> operations(SharedStamps::kCarriedOperationsMax, Operation::append(""));
+  operations.push_back(Operation::append("v"));
   for (int i = 0; i < kRequests; ++i)
-    begin_costly(
-        ClientPut{.key = "large", .change = EncodedUpdate{encode_update({Operation::append("v")}, false)}});
+    begin_costly(ClientPut{.key = "large", .change = EncodedUpdate{encode_update(operations, false)}});
   node->on_turn_end();
   disk.set_blocking_share(0, 0);
   turns.each_check_finds_work = true;

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,18 +26,21 @@ class CostlyPipelines : public testing::Test, public RequestService {
  protected:
   static constexpr int kRequests = 30;
 
-  void submit(const Caller&, ClientRequest, Done done) override { done(serve()); }
+  void submit(const Caller&, ClientRequest request, Done done) override { done(serve(request)); }
   void submit_numbered(const Caller&, ClientRequest request, const Requester& requester) override {
     if (std::holds_alternative<ClientPut>(request.body)) {
       write_ = requester;
     } else {
-      door_->answer(requester, serve());
+      door_->answer(requester, serve(request));
     }
   }
-  ClientReply serve() {
+  ClientReply serve(const ClientRequest& request) {
     ++served_;
     turns_.work();
-    return {.body = GetResult(), .outcome = encode_outcome({.results = {{}}})};
+    const auto* get = std::get_if<ClientGet>(&request.body);
+    if (get == nullptr || !get->joined) return {.body = GetResult()};
+    return {.body =
+                ExistsAnswer{.read = std::make_shared<const UpdateOutcome>(UpdateOutcome{.results = {{}}})}};
   }
 
   void send(RequestDoor& door, std::string bytes) {

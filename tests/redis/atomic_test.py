@@ -195,8 +195,10 @@ class LargeValues(unittest.TestCase):
         refusal = self.last_reply(client, ["SELECT", 3], ["MSET", "a", value, "b", value])
         self.assertRegex(refusal, "^ERR unsupported command 'MSET'.*--resp-cross-key")
         self.assertEqual(client.pipeline([["SET", "a", value, "NX"], ["SET", "b", value, "NX"]]), ["OK", "OK"])
-        refusal = self.last_reply(client, ["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "c", 1], ["EXEC"])
+        refusal = self.last_reply(client, ["MULTI"], ["GET", "a"], ["GET", "b"], ["SET", "c", 1], ["EXEC"])
         self.assertRegex(refusal, "^ERR unsupported .*--resp-cross-key")
+        lengths = self.last_reply(client, ["MULTI"], ["STRLEN", "a"], ["STRLEN", "b"], ["SET", "d", 1], ["EXEC"])
+        self.assertEqual(lengths, [len(value), len(value), "OK"])
         self.assertEqual(self.last_reply(client, ["DEL", "a", "b", "c"]), 2)
 
 

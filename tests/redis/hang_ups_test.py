@@ -188,7 +188,7 @@ class AllPorts:
     def test_a_write_that_waits_unparsed_behind_a_read_is_dropped(self):
         connection = self.redis()
         with paused(self.node):
-            connection.send(encode("DBSIZE") + encode("SET", "m", "late"))
+            connection.send(encode("KEYS", "*") + encode("SET", "m", "late"))
             half_close(connection)
             time.sleep(LONG_STALL_S)
 

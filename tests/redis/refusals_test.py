@@ -68,14 +68,14 @@ class Refusals(WithNode):
 
     def test_a_hash_warns_from_80_percent_and_a_write_to_a_full_one_counts(self):
         self.kvctl("bucket", "create", "db1", "--conflict", "consistent")
-        fill_hash(self.connection, "names", 7999)
+        fill_hash(self.connection, "names", 79_999)
         self.assertEqual(warnings_of(self.node), "")
-        fill_hash(self.connection, "names", 8000)
+        fill_hash(self.connection, "names", 80_000)
         self.send("SELECT 1")
-        self.connection.call("SADD", "blobs", *(str(number).zfill(1000) for number in range(900)))
+        self.connection.call("SADD", "blobs", *(str(number).zfill(1000) for number in range(9000)))
         self.assertRegex(warnings_of(self.node), r"in the default bucket \('names'\) at 80%")
         self.assertRegex(warnings_of(self.node), r"in bucket db1 \('blobs'\) at 8\d%")
-        self.assertIsInstance(fill_hash(self.connection, "full", 10_001), Error)
+        self.assertIsInstance(fill_hash(self.connection, "full", 100_001), Error)
         self.assertRegex(warnings_of(self.node), r"refused HSET \('full'\) in bucket db1 once .*split the key")
         entry = self.node.json("slow", "--failed")["requests"][0]
         self.assertEqual((entry["operation"], entry["key"]), ("hset", "full"))

@@ -39,8 +39,8 @@ class Tokens(unittest.TestCase):
 
     def test_health_names_no_key_and_only_an_administrator_creates_a_database(self):
         writer = self.connect(self.token("maker", "write:*"))
-        writer.call("HSET", "secret-key", *range(2 * 10_001))
-        writer.call("SADD", "secret-set", *range(9000))
+        writer.call("HSET", "secret-key", *range(2 * 100_001))
+        writer.call("SADD", "secret-set", *range(90_000))
         writer.call("secret-word")
         self.assertEqual(writer.call("SELECT", 12), "OK")
         self.expect_error("ERR", writer, "SET k v", "GET k")

@@ -20,7 +20,8 @@ class BusyHash : public testing::Test {
   // Sends the write through that node, while increments of another field are under way.
   void write_beside_increments(uint32_t node, const ClientPut& write) {
     ASSERT_EQ(updater_.call({"DEL cart", "HSET cart user ada"}).at(1), ":1");
-    updater_.send(Lines(50, "HINCRBY cart requests 1"));
+    // The reads keep the increments from sharing one stamp.
+    for (int i = 0; i < 50; ++i) updater_.send({"HINCRBY cart requests 1", "EXISTS cart"});
     ring_.pass(std::chrono::microseconds(5000 + 137 * ++rounds_));
     EXPECT_EQ(ring_.ask_at(node, write).status, Status());
     updater_.replies();

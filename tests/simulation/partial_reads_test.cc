@@ -98,7 +98,7 @@ TEST(PartialReadsAtAnyNode, MoveOnlyTheirAnswersBetweenTheNodes) {
                            {.name = conflict, .nodes = ring.node(1).client_addresses()});
     ASSERT_EQ(ring.ask(writer, ClientCreateBucket{{.name = bucket, .conflict = conflict}}).status, Status());
     ring.pass(std::chrono::seconds(5));
-    ASSERT_EQ(ring.ask(writer, put_of_large_hash(bucket)).status, Status());
+    ASSERT_EQ(ring.ask(writer, put_of_large_hash(bucket)).status.message(), "");
     ring.pass(std::chrono::seconds(5));
     size_t largest_reply = 0;
     ring.network().set_interceptor([&largest_reply](const auto&, const Frame& frame, const auto&) {

@@ -185,17 +185,30 @@ TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
   EXPECT_GT(pages, 1U);
 }
 
-TEST_F(ReplicaFloor, GetsThatWaitForOneCommitAreGivenSoMuchAndNoMore) {
+TEST_F(ReplicaFloor, GetsThatWaitForOneCommitAreAnsweredAStepAtATime) {
+  restart(/*step_bytes_max=*/16 << 20);
   stamp(std::string(4 << 20, 'v'));
   begin_commit();
   for (int i = 0; i < 100; ++i) ask({});
+  const auto given = [this] {
+    return std::count_if(sent_.begin(), sent_.end(), [](const Message& message) {
+      const auto* reply = std::get_if<ReplicaGetReply>(&message);
+      return reply != nullptr && reply->status.ok();
+    });
+  };
+
   finish_commit();
-  size_t given = 0, refused = 0;
-  for (const Message& message : sent_) {
-    if (const auto* reply = std::get_if<ReplicaGetReply>(&message)) ++(reply->status.ok() ? given : refused);
+
+  for (int expected = 4; expected < 100; expected += 4) {
+    ASSERT_EQ(given(), expected);
+    ASSERT_TRUE(replica_->has_backlog());
+    MessageOutbox outbox;
+    replica_->begin_step();
+    replica_->resume({kNow, kWallNow}, outbox);
+    carry(outbox);
   }
-  EXPECT_EQ(given, 16U);
-  EXPECT_EQ(refused, 84U);
+  EXPECT_EQ(given(), 100);
+  EXPECT_FALSE(replica_->has_backlog());
 }
 
 TEST_F(ReplicaFloor, AnswersOfScansDoNotPileUpBehindACommitThatHangs) {

@@ -22,10 +22,10 @@ class ReplicaFloor : public testing::Test {
  protected:
   ReplicaFloor() { restart(); }
 
-  void restart() {
-    replica_ = std::make_unique<Replica>(
-        Replica::Settings{.self = kSelf, .placement = {.partitions = kTestPartitions}}, ring_,
-        *fixture_.store, hints_, wholeness_);
+  void restart(size_t step_bytes_max = SIZE_MAX) {
+    const Replica::Settings settings{
+        .self = kSelf, .placement = {.partitions = kTestPartitions}, .step_bytes_max = step_bytes_max};
+    replica_ = std::make_unique<Replica>(settings, ring_, *fixture_.store, hints_, wholeness_);
     waiting_.clear();
     sent_.clear();
     reads_.clear();

@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/requests/admin_requests.h"
 #include "base/ring/ring_description.h"
+#include "ringkv/whole_key_types.h"
 #include "wire/client/wire.pb.h"
 #include "wire/client/wire_codec.h"
 #include "wire/peer/peer_codec.h"
@@ -104,8 +105,8 @@ TEST(BoundedParser, TheValuesOfAllEntriesOfAPageAreLimitedTogether) {
     const std::string message = proto_field(6, repeated_text(entry, entries));
     return WireCodec().decode_client_reply({.type = FrameType::kClientReply, .message = message}).ok();
   };
-  EXPECT_TRUE(decodes(1000));
-  EXPECT_FALSE(decodes(1100));
+  EXPECT_TRUE(decodes(kImportEntriesMax / 1000));
+  EXPECT_FALSE(decodes(kImportEntriesMax / 1000 + 21));
 }
 
 TEST(BoundedParser, PeerMessagesWithTooManyElementsAreRefused) {

@@ -4,15 +4,18 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "base/requests/partial_read.h"
 #include "base/requests/update_codec.h"
 #include "ports/redis/resp_dispatcher.h"
 #include "ports/redis/scripts/program_codec.h"
 #include "ports/redis/scripts/resp_programs.h"
+#include "storage/typed/state_reads.h"
 #include "tests/base/support/fake_transport.h"
 
 namespace ringkv {
@@ -31,6 +34,7 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
 
   OperationResult apply(const Operation& operation) override {
     if (operation.kind == Operation::Kind::kRead) return {.number = 1, .value = Value{.bytes = stored_}};
+    if (is_partial_read(operation)) return read_state(state_to_read(Value{.bytes = stored_}), operation);
     if (operation.kind != kProgramOperation) {
       stored_ = operation.value;
       clock_.pause(pause_in_write_);
@@ -57,7 +61,8 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
       if (operation.kind == kProgramOperation && result.value == Value())
         return {.status = overloaded("busy")};
     }
-    return {.outcome = encode_outcome(outcome)};
+    if (std::holds_alternative<ClientPut>(request.body)) return {.outcome = encode_outcome(outcome)};
+    return {.body = ExistsAnswer{.found = true, .read = std::make_shared<const UpdateOutcome>(outcome)}};
   }
 
   std::string call(RespArguments arguments) {
