@@ -14,7 +14,11 @@ def warnings_of(node):
 
 
 def fill_hash(connection, key, fields):
-    return connection.call("HSET", key, *(word for field in range(fields) for word in (field, 0)))
+    """Returns the last reply. A command has too few arguments for a whole large hash."""
+    for first in range(0, fields, 25_000):
+        part = range(first, min(first + 25_000, fields))
+        reply = connection.call("HSET", key, *(word for field in part for word in (field, 0)))
+    return reply
 
 
 class WithNode(unittest.TestCase):

@@ -39,8 +39,9 @@ class Tokens(unittest.TestCase):
 
     def test_health_names_no_key_and_only_an_administrator_creates_a_database(self):
         writer = self.connect(self.token("maker", "write:*"))
-        writer.call("HSET", "secret-key", *range(2 * 100_001))
-        writer.call("SADD", "secret-set", *range(90_000))
+        writer.call("HSET", "secret-key", "field", b"v" * (11 << 20))
+        for first in 0, 45_000:
+            writer.call("SADD", "secret-set", *range(first, first + 45_000))
         writer.call("secret-word")
         self.assertEqual(writer.call("SELECT", 12), "OK")
         self.expect_error("ERR", writer, "SET k v", "GET k")

@@ -169,7 +169,7 @@ TEST_F(LateWrites, AreNotMistakenForThePipelineOfAClientThatClosesAtOnce) {
   for (const uint32_t owner : owners_) ring_.node(owner).set_record_cost(std::chrono::milliseconds(10));
   RespCaller direct(ring_, owners_[0]);
   // Each script has a stamp of its own, so the pipeline takes long.
-  direct.send(Lines(100, R"(EVAL "return redis.call('APPEND', KEYS[1], '!')" 1 k)"));
+  direct.send(Lines(100, "EVAL \"return redis.call('APPEND', KEYS[1], '!')\" 1 k"));
   direct.hang_up();
 
   ring_.pass(2 * HangUpWatch::kPatience);

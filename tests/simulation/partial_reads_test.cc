@@ -91,14 +91,14 @@ TEST(PartialReadsAtAnyNode, MoveOnlyTheirAnswersBetweenTheNodes) {
   SmallRing ring(5);
   ring.found();
   ring.pass(std::chrono::seconds(30));
+  SimulatedClient writer(ring.world(), ring.network(),
+                         {.name = "writer", .nodes = ring.node(1).client_addresses()});
   int database = 0;
   for (const char* conflict : {"siblings", "consistent"}) {
     const std::string bucket = cat("db", ++database);
-    SimulatedClient writer(ring.world(), ring.network(),
-                           {.name = conflict, .nodes = ring.node(1).client_addresses()});
     ASSERT_EQ(ring.ask(writer, ClientCreateBucket{{.name = bucket, .conflict = conflict}}).status, Status());
     ring.pass(std::chrono::seconds(5));
-    ASSERT_EQ(ring.ask(writer, put_of_large_hash(bucket)).status.message(), "");
+    ASSERT_EQ(ring.ask(writer, put_of_large_hash(bucket)).status, Status());
     ring.pass(std::chrono::seconds(5));
     size_t largest_reply = 0;
     ring.network().set_interceptor([&largest_reply](const auto&, const Frame& frame, const auto&) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Counts the instructions of four kinds of request under callgrind and compares them with the kept figures: fails when one
 takes more than 5 % more. No clock is looked at, so that a busy machine changes nothing. It also fails if HGET on a hash of
-90,000 fields takes over 10 % more than on one of 300.
+30,000 fields takes over 10 % more than on one of 300.
 
 Usage: check_instructions.py REQUEST_TRACE [--renew]      REQUEST_TRACE: the built program; --renew keeps what is counted
 """

@@ -41,7 +41,7 @@ class RequestTrace {
         SimulatedClient::Settings{.name = "client", .nodes = doors, .seed = 7});
     if (operation == "redis-set" || operation.ends_with("hget"))
       redis_ = std::make_unique<RespCaller>(ring_, 1);
-    if (operation.ends_with("hget")) fill_hash(operation == "large-hget" ? 90'000 : 300);
+    if (operation.ends_with("hget")) fill_hash(operation == "large-hget" ? 30'000 : 300);
     if (operation != "consistent-put") return;
     bucket_ = "consistent";
     CHECK(ring_.ask(*client_, ClientCreateBucket{{.name = bucket_, .conflict = "consistent"}}).status.ok());

@@ -34,7 +34,10 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
 
   OperationResult apply(const Operation& operation) override {
     if (operation.kind == Operation::Kind::kRead) return {.number = 1, .value = Value{.bytes = stored_}};
-    if (is_partial_read(operation)) return read_state(state_to_read(Value{.bytes = stored_}), operation);
+    if (is_partial_read(operation)) {
+      std::optional<TypedState> state = state_to_read(Value{.bytes = stored_});
+      return read_state(state, operation);
+    }
     if (operation.kind != kProgramOperation) {
       stored_ = operation.value;
       clock_.pause(pause_in_write_);
