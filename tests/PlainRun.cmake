@@ -18,11 +18,11 @@ list(APPEND suites
   cluster.kvctl_conditions http.consistent # consistent buckets
   cluster.following # watches
   cluster.client_sites # sites
-  http.keys http.guards
+  http.keys http.guards http.count
   http.atomic # atomic writes
   http.ranges # ordered buckets
   http.indexes
-  redis.cluster redis.script_cluster
+  redis.cluster redis.script_cluster redis.large_collections
   security.set_up security.admission # TLS and tokens
   backup.move
   files.dump files.encoding
