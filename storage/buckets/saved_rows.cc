@@ -92,7 +92,8 @@ SavedPartition saved_rows_of(const RowTable& table, Partition partition) {
   std::sort(rows.begin(), rows.end(),
             [](const NamedRow& a, const NamedRow& b) { return a.bucket < b.bucket; });
   if (rows.empty()) return {saved_rows_key(partition), std::string()};
-  return {saved_rows_key(partition), encode_saved_rows(table.hash(partition), rows, table.unclear(partition))};
+  return {saved_rows_key(partition),
+          encode_saved_rows(table.hash(partition), rows, table.unclear(partition))};
 }
 
 Status save_rows(Engine& engine, const RowTable& table) {
