@@ -663,6 +663,7 @@ void Node::count_local_reads() {
   request_counts_.count_local_gets(counts.gets + counts.exists);
   life_->coordinator().statistics().count_local(RequestKind::kGet, counts.gets);
   life_->coordinator().statistics().count_local(RequestKind::kExists, counts.exists);
+  life_->registers().count_quick_gets(counts.of_registers);
 }
 
 void Node::stop(Duration patience, std::function<void(Status)> done) {

@@ -179,6 +179,8 @@ void Life::update_local_reader(bool serves) {
   for (Partition partition = 0; partition < ring_->partitions(); ++partition) {
     const std::vector<NodeId> owners = ring_view().owners_of(partition);
     snapshot.owned.push_back(std::find(owners.begin(), owners.end(), self_) != owners.end());
+    if (owners.size() == 1 && snapshot.owned.back())
+      snapshot.sole_owner_mark = RegisterQuorum(ring_view(), partition).owner_mark();
   }
   reader->set_time(moment());
   reader->publish(std::move(snapshot));

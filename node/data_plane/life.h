@@ -243,6 +243,7 @@ class Life final : public DataPlane, private Committer::Observer {
   const Convergence& convergence() const { return convergence_; }
   CatchUp& catch_up() { return convergence_.catch_up(); }
   const Registers& registers() const { return registers_; }
+  Registers& registers() { return registers_; }
   const AtomicWrites& atomic_writes() const { return atomic_writes_; }
   const CutKeeper& cuts() const { return cuts_; }
   const Pins& pins() const { return pins_; }

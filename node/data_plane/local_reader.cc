@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "replication/consistent/register_reads.h"
 #include "replication/coordinator/answers.h"
 #include "storage/record/record_codec.h"
 #include "storage/scan.h"
@@ -38,40 +39,69 @@ std::optional<ClientReply> LocalReader::get(const ClientGet& get) {
   const std::lock_guard lock(stripe.mutex);
   if (snapshot_ == nullptr) return std::nullopt;
   const BucketDescription* bucket = bucket_named(snapshot_->buckets, get.bucket);
-  if (bucket == nullptr || bucket->is_consistent() ||
-      (get.r == 0 && (bucket->read_quorum != 1 || get.scope.scope) && snapshot_->owners > 1))
-    return std::nullopt;
+  if (bucket == nullptr || !needs_only_one_copy(get, *bucket)) return std::nullopt;
   if (bucket->separator && !check_ordered_key(get.key).ok()) return std::nullopt;
-  const Place place = place_of(snapshot_->placement, bucket->stored_name(), get.key);
+  std::string stored_bucket = bucket->stored_name();
+  Place place = place_of(snapshot_->placement, stored_bucket, get.key);
   if (!snapshot_->owned[place.partition] || was_forwarded(get.bucket, get.key)) return std::nullopt;
   std::optional<Record> record = committed_record(place);
   if (!record) return std::nullopt;
   if (bucket->conflict == BucketConflict::kLastWriterWins) keep_winner(*record);
+  const auto has_type = [](const Version& version) { return is_typed(version.kind); };
+  if (std::any_of(record->versions.begin(), record->versions.end(), has_type)) return std::nullopt;
 
-  uint64_t now_ms = 0;
-  for (const Version& version : record->versions) {
-    if (is_typed(version.kind)) return std::nullopt;
-    if (version.expires_at_ms != 0 && now_ms == 0) {
-      const int64_t ahead = wall_ahead_micros_.load(std::memory_order_relaxed);
-      now_ms = static_cast<uint64_t>(clock_.now().time_since_epoch().count() + ahead) / 1000;
-    }
-  }
+  std::optional<ClientReply> reply =
+      bucket->is_consistent()
+          ? register_reply(get, std::move(stored_bucket), std::move(place), *std::move(record))
+          : plain_reply(get, *bucket, place, *std::move(record));
+  if (!reply) return reply;
+  reply->epoch = snapshot_->epoch;
   (get.values ? stripe.gets : stripe.exists).fetch_add(1, std::memory_order_relaxed);
-  ClientReply reply{.epoch = snapshot_->epoch};
-  if (!get.values) {
-    reply.body = ExistsAnswer{record->has_live_value(now_ms)};
-    return reply;
-  }
+  if (bucket->is_consistent()) stripe.of_registers.fetch_add(1, std::memory_order_relaxed);
+  return reply;
+}
+
+// A consistent bucket refuses every r and the local scope. The loop words those refusals.
+bool LocalReader::needs_only_one_copy(const ClientGet& get, const BucketDescription& bucket) const {
+  if (bucket.is_consistent()) return snapshot_->owners == 1 && get.r == 0 && get.scope.scope != Scope::kLocal;
+  return snapshot_->owners == 1 || get.r == 1 || (bucket.read_quorum == 1 && !get.scope.scope);
+}
+
+// Returns 0 without reading the clock if no version expires.
+uint64_t LocalReader::time_for_expiry(const Record& record) const {
+  const auto expires = [](const Version& version) { return version.expires_at_ms != 0; };
+  if (std::none_of(record.versions.begin(), record.versions.end(), expires)) return 0;
+  const int64_t ahead = wall_ahead_micros_.load(std::memory_order_relaxed);
+  return static_cast<uint64_t>(clock_.now().time_since_epoch().count() + ahead) / 1000;
+}
+
+ClientReply LocalReader::plain_reply(const ClientGet& get, const BucketDescription& bucket,
+                                     const Place& place, Record record) const {
+  const uint64_t now_ms = time_for_expiry(record);
+  if (!get.values) return {.body = ExistsAnswer{record.has_live_value(now_ms)}};
   const Mark mark = snapshot_->floor_marks[place.partition];
-  GetResult result{.context = Context(encode_client_context(*record, mark, place.tag)),
+  GetResult result{.context = Context(encode_client_context(record, mark, place.tag)),
                    .epoch = snapshot_->epoch,
                    .unconfirmed = snapshot_->owners > 1,
-                   .expires_at_ms = first_expiry_of(*record, now_ms),
-                   .last_expires_at_ms = last_expiry_of(*record, now_ms)};
-  if (bucket->separator) result.group_token = place.token;
-  result.values = live_values(*std::move(record), now_ms);
-  reply.body = std::move(result);
-  return reply;
+                   .expires_at_ms = first_expiry_of(record, now_ms),
+                   .last_expires_at_ms = last_expiry_of(record, now_ms)};
+  if (bucket.separator) result.group_token = place.token;
+  result.values = live_values(std::move(record), now_ms);
+  return {.body = std::move(result)};
+}
+
+std::optional<ClientReply> LocalReader::register_reply(const ClientGet& get, std::string stored_bucket,
+                                                       Place place, Record record) const {
+  const auto shows = get.values ? ForClient::Shows::kValues : ForClient::Shows::kExistence;
+  const GetRequest::Question question{.purpose = ForClient{.shows = shows, .reads = reads_of(get)},
+                                      .bucket = std::move(stored_bucket),
+                                      .key = get.key,
+                                      .place = std::move(place),
+                                      .deadline = {},
+                                      .is_consistent = true};
+  const uint64_t now_ms = time_for_expiry(record);
+  return sole_owner_reply(question, std::move(record),
+                          {.owner_mark = snapshot_->sole_owner_mark, .epoch = snapshot_->epoch}, now_ms);
 }
 
 // The engine may show a write before it is committed. A key is marked before its write begins, so a mark that
@@ -129,6 +159,7 @@ LocalReader::Counts LocalReader::take_counts() {
   for (Stripe& stripe : stripes_) {
     counts.gets += take(stripe.gets);
     counts.exists += take(stripe.exists);
+    counts.of_registers += take(stripe.of_registers);
   }
   return counts;
 }

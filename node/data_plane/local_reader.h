@@ -37,10 +37,12 @@ class LocalReader {
     std::vector<BucketDescription> buckets;
     const RetiredBoots* retired = nullptr;  // It doesn't change while the snapshot is valid.
     std::vector<Mark> floor_marks = {};     // by partition; committed before the snapshot was made
+    uint64_t sole_owner_mark = 0;           // of the registers that only this node owns
   };
   struct Counts {
     uint64_t gets = 0;
     uint64_t exists = 0;
+    uint64_t of_registers = 0;  // how many of both were in consistent buckets
   };
 
   explicit LocalReader(const Clock& clock) : clock_(clock) {}
@@ -71,12 +73,19 @@ class LocalReader {
     std::mutex mutex;
     std::atomic<uint64_t> gets = 0;
     std::atomic<uint64_t> exists = 0;
+    std::atomic<uint64_t> of_registers = 0;
   };
   static constexpr size_t kStripes = 32;
   static constexpr size_t kForwardedWords = size_t{1} << 14;  // Keys share their bits by a hash.
 
   void replace(std::unique_ptr<const Snapshot> snapshot);
+  bool needs_only_one_copy(const ClientGet& get, const BucketDescription& bucket) const;
   std::optional<Record> committed_record(const Place& place) const;
+  uint64_t time_for_expiry(const Record& record) const;
+  ClientReply plain_reply(const ClientGet& get, const BucketDescription& bucket, const Place& place,
+                          Record record) const;
+  std::optional<ClientReply> register_reply(const ClientGet& get, std::string stored_bucket, Place place,
+                                            Record record) const;
 
   const Clock& clock_;
   std::array<Stripe, kStripes> stripes_;

@@ -60,7 +60,30 @@ ClientReply chosen_state_reply(const GetRequest::Question& question, std::option
   return reply;
 }
 
+// Only a round may declare a value expired, and only the proposer waits for an intent.
+bool may_show(const Version& chosen, uint64_t now_ms) {
+  if (planted(Plant::kReadPastIntent) && has_intent(chosen)) return true;
+  return !has_intent(chosen) && (is_marker(chosen) || is_live(chosen, now_ms));
+}
+
+// Votes that were cast for other owner lists need not have been a quorum of those lists.
+bool was_proposed_for(uint64_t owner_mark, const Version& version) {
+  if (planted(Plant::kIgnoreOwnerMark)) return true;
+  return version.owner_mark == owner_mark;
+}
+
 }  // namespace
+
+std::optional<ClientReply> sole_owner_reply(const GetRequest::Question& question, Record record,
+                                            SoleOwner owner, uint64_t now_ms) {
+  if (record.versions.size() > 1) return std::nullopt;
+  if (record.versions.empty() || record.versions.front().kind == VersionKind::kTombstone)
+    return chosen_state_reply(question, std::nullopt, {}, owner.epoch, now_ms);
+  Version& version = record.versions.front();
+  const bool is_chosen = is_vote(version) && was_proposed_for(owner.owner_mark, version);
+  if (!is_chosen || !may_show(version, now_ms)) return std::nullopt;
+  return chosen_state_reply(question, std::move(version), {}, owner.epoch, now_ms);
+}
 
 // ---- Asking
 
@@ -185,12 +208,8 @@ void RegisterReads::on(ReplicaGetReply&& reply, Moment moment, MessageOutbox& ou
   }
   Answer* const of_chosen = chosen_in(read);
   Version* const chosen = of_chosen == nullptr ? nullptr : &*of_chosen->version;
-  // Only a round may declare a value expired, and only the proposer waits for an intent.
-  bool is_final =
-      chosen != nullptr && (is_marker(*chosen) || is_live(*chosen, milliseconds(moment.wall_now)));
-  const bool is_locked = chosen != nullptr && has_intent(*chosen);
-  if (is_locked) is_final = is_for_proposer(read);
-  if (planted(Plant::kReadPastIntent) && is_locked) is_final = true;
+  const bool is_final = chosen != nullptr && (may_show(*chosen, milliseconds(moment.wall_now)) ||
+                                              (has_intent(*chosen) && is_for_proposer(read)));
   if (is_final || proves_absence(read)) {
     if (!is_for_proposer(read)) ++statistics_.quick_gets;
     if (!is_final) return answer(at, std::nullopt, {}, moment, outbox);
@@ -212,13 +231,10 @@ bool RegisterReads::proves_absence(const Read& read) {
   return read.quorum.is_reached_by(owners);
 }
 
-// Votes that were cast for other owner lists need not have been a quorum of those lists.
 RegisterReads::Answer* RegisterReads::chosen_in(Read& read) {
   for (Answer& one : read.answers) {
     if (!one.version || one.version->kind == VersionKind::kTombstone) continue;
-    bool is_of_other_owners = one.version->owner_mark != read.quorum.owner_mark();
-    if (planted(Plant::kIgnoreOwnerMark)) is_of_other_owners = false;
-    if (is_of_other_owners) continue;
+    if (!was_proposed_for(read.quorum.owner_mark(), *one.version)) continue;
     std::vector<NodeId> voters;
     for (const Answer& other : read.answers) {
       if (other.hash == one.hash && other.voted) voters.push_back(other.owner);

@@ -20,6 +20,15 @@
 
 namespace ringkv {
 
+// Answers a get from the committed record of a key's only owner, which is a quorum by itself. Returns nothing
+// if the get needs the proposer. This function is pure, so any thread may call it.
+struct SoleOwner {
+  uint64_t owner_mark = 0;
+  uint64_t epoch = 0;
+};
+std::optional<ClientReply> sole_owner_reply(const GetRequest::Question& question, Record record,
+                                            SoleOwner owner, uint64_t now_ms);
+
 class RegisterReads {
  public:
   RegisterReads(RequestEnvironment& environment, RegisterStatistics& statistics)

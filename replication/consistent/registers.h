@@ -79,6 +79,8 @@ class Registers final : public RegisterService, public ProtocolCore {
   void tick(Moment moment, MessageOutbox& outbox) override;
   void fail_all(const Status& why, Time now, MessageOutbox& outbox) override;
 
+  // Counts gets that sole_owner_reply() has answered.
+  void count_quick_gets(uint64_t gets) { statistics_.quick_gets += gets; }
   const RegisterStatistics& statistics() const { return statistics_; }
   void add_to(Metrics& metrics) const;
 
