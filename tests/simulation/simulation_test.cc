@@ -25,9 +25,11 @@ TEST(Simulation, SmallRingsKeepEveryPromiseUnderAllFaults) {
   }
 }
 
+// The share of successes varies widely between seeds, so even the shortest run needs this many.
 TEST(Simulation, ARingOfFiveKeepsEveryPromise) {
+  constexpr uint64_t kSeeds = 16;
   SimulationResult sum;
-  for (uint64_t seed = 1; seed <= seeds_to_run(16); ++seed) {
+  for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     const SimulationResult result =
         simulate({.seed = seed, .nodes = 5, .duration = seconds(200), .faults = *faults_from("all")});
     expect_kept(seed, result);
@@ -35,9 +37,9 @@ TEST(Simulation, ARingOfFiveKeepsEveryPromise) {
     sum.ok += result.ok;
     sum.lives += result.lives;
   }
-  EXPECT_GT(sum.operations, seeds_to_run(16) * 2000);
+  EXPECT_GT(sum.operations, kSeeds * 2000);
   EXPECT_GT(sum.ok, sum.operations / 2);
-  EXPECT_GT(sum.lives, seeds_to_run(16) * 10);
+  EXPECT_GT(sum.lives, kSeeds * 10);
 }
 
 TEST(Simulation, ACoreOfARingOfFiveGoesOn) {
