@@ -499,10 +499,18 @@ WallMicros AsioRuntime::wall_now() const {
   return static_cast<WallMicros>(std::chrono::duration_cast<std::chrono::microseconds>(since_1970).count());
 }
 
+// A reading is a system call, so it is used again for a short while.
 Duration AsioRuntime::thread_time() const {
+  constexpr Duration kReusedFor = std::chrono::microseconds(100);
+  thread_local Time reused_until = Time::min();
+  thread_local Duration reading{};
+  const Time time = now();
+  if (time < reused_until) return reading;
   timespec used{};
   if (clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used) != 0) return Clock::thread_time();
-  return std::chrono::seconds(used.tv_sec) + Duration(used.tv_nsec / 1000);
+  reused_until = time + kReusedFor;
+  reading = std::chrono::seconds(used.tv_sec) + Duration(used.tv_nsec / 1000);
+  return reading;
 }
 
 void AsioRuntime::run(Lane lane, std::function<void()> work, std::function<void()> then) {

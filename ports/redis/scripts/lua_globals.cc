@@ -56,9 +56,7 @@ int global_collectgarbage(lua_State* lua) {
   return 1;
 }
 
-uint64_t& lua_random_state(lua_State* lua) {
-  return *static_cast<uint64_t*>(lua_touserdata(lua, lua_upvalueindex(1)));
-}
+uint64_t& lua_random_state(lua_State* lua) { return LuaState::of(lua).host().random_state; }
 
 // Returns a number in [0, 1), by SplitMix64.
 double next_lua_fraction(uint64_t& state) {
@@ -103,23 +101,21 @@ void set_lua_function(lua_State* lua, const char* name, lua_CFunction function, 
 }
 
 // Lua's own generator is the C library's, which the whole process shares.
-void open_lua_math(lua_State* lua, uint64_t& random_state) {
+void open_lua_math(lua_State* lua) {
   lua_pushcfunction(lua, luaopen_math);
   lua_call(lua, 0, 1);
-  lua_pushlightuserdata(lua, &random_state);
-  set_lua_function(lua, "random", global_math_random, 1);
-  lua_pushlightuserdata(lua, &random_state);
-  set_lua_function(lua, "randomseed", global_math_randomseed, 1);
+  set_lua_function(lua, "random", global_math_random);
+  set_lua_function(lua, "randomseed", global_math_randomseed);
   lua_pop(lua, 1);
 }
 
 }  // namespace
 
 // The libraries fill the state's own table of globals, which no script can reach.
-void push_lua_globals(lua_State* lua, uint64_t& random_state) {
+void push_lua_globals(lua_State* lua) {
   lua_pushcfunction(lua, luaopen_base);
   lua_call(lua, 0, 0);
-  open_lua_math(lua, random_state);
+  open_lua_math(lua);
   open_bounded_string_and_table(lua);
 
   lua_createtable(lua, 0, 32);

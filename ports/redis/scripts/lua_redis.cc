@@ -65,8 +65,7 @@ void LuaRedis::push_table(lua_State* lua) {
                                                           {"log", redis_log}}};
   lua_createtable(lua, 0, static_cast<int>(kFunctions.size() + kRedisLogLevels.size()));
   for (const luaL_Reg& function : kFunctions) {
-    lua_pushlightuserdata(lua, this);
-    lua_pushcclosure(lua, function.func, 1);
+    lua_pushcfunction(lua, function.func);
     lua_setfield(lua, -2, function.name);
   }
   lua_Integer level = 0;
@@ -76,9 +75,7 @@ void LuaRedis::push_table(lua_State* lua) {
   }
 }
 
-LuaRedis& LuaRedis::of(lua_State* lua) {
-  return *static_cast<LuaRedis*>(lua_touserdata(lua, lua_upvalueindex(1)));
-}
+LuaRedis& LuaRedis::of(lua_State* lua) { return *LuaState::of(lua).host().redis; }
 
 int LuaRedis::on_call(lua_State* lua) { return of(lua).run_command(lua) ? 1 : lua_error(lua); }
 

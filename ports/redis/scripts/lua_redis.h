@@ -15,7 +15,8 @@ class LuaRedis {
  public:
   explicit LuaRedis(ScriptCommands& commands) : commands_(commands) {}
 
-  void push_table(lua_State* lua);
+  // The table's functions use the object that is in LuaState::host() when they are called.
+  static void push_table(lua_State* lua);
   // The script chooses this with redis.setresp.
   RespVersion version() const { return version_; }
 

@@ -95,15 +95,38 @@ std::string shortened_lua_error(std::string error) {
   return error;
 }
 
+// The registry, which no script can reach, keeps two tables under these names.
+constexpr const char* kLuaGlobalsName = "globals";
+constexpr const char* kLuaEnvironmentName = "environment";
+
+int prepare_lua_sandbox(lua_State* lua) {
+  push_lua_globals(lua);
+  LuaRedis::push_table(lua);
+  lua_setfield(lua, -2, "redis");
+  lua_pushvalue(lua, -1);
+  lua_setfield(lua, LUA_REGISTRYINDEX, kLuaGlobalsName);
+  protect_lua_globals(lua);
+  lua_setfield(lua, LUA_REGISTRYINDEX, kLuaEnvironmentName);
+  return 0;
+}
+
+// A script can neither run nor compile another one, so each thread needs only one image.
+LuaImage& lua_sandbox(const Clock& clock) {
+  thread_local LuaImage image = LuaState::make_image(prepare_lua_sandbox, clock);
+  return image;
+}
+
 // One run of a script. Its fields are outside of the frames that Lua's errors cross.
 class LuaExecution {
  public:
   LuaExecution(const ScriptRun& run, ScriptCommands& commands, const Clock& clock)
-      : run_(run), state_(run.limits, clock), redis_(commands), random_state_(run.seed) {}
+      : run_(run), sandbox_(lua_sandbox(clock)), state_(run.limits, clock), redis_(commands) {
+    state_.host() = {.redis = &redis_, .random_state = run.seed};
+  }
 
   ScriptEnd finish() {
     std::string error = lua_source_error(run_.source);
-    if (error.empty()) error = state_.run(on_start, this);
+    if (error.empty()) error = state_.run(sandbox_, on_start, this);
     error = shortened_lua_error(std::move(error));
     if (error.empty() && !raised_.empty()) error = raised_ + place_of_error();
     if (!error.empty()) {
@@ -147,12 +170,11 @@ class LuaExecution {
   void execute(lua_State* lua) {
     lua_pushcclosure(lua, on_error, 1);  // Its upvalue is this object, the only value on the stack.
     push_compiled_lua(lua, run_.source);
-    push_lua_globals(lua, random_state_);
-    redis_.push_table(lua);
-    lua_setfield(lua, -2, "redis");
+    lua_getfield(lua, LUA_REGISTRYINDEX, kLuaGlobalsName);
     set_strings(lua, "KEYS", run_.keys);
     set_strings(lua, "ARGV", run_.arguments);
-    protect_lua_globals(lua);
+    lua_pop(lua, 1);
+    lua_getfield(lua, LUA_REGISTRYINDEX, kLuaEnvironmentName);
     lua_setfenv(lua, -2);
     if (lua_pcall(lua, 0, 1, 1) != 0) return keep_raised_error(lua);
     RespWriter out(reply_, run_.version);
@@ -183,9 +205,9 @@ class LuaExecution {
   }
 
   const ScriptRun& run_;
+  LuaImage& sandbox_;
   LuaState state_;
   LuaRedis redis_;
-  uint64_t random_state_;
   std::string reply_;
   std::string raised_;  // the error that the script has raised and not caught
   int error_line_ = 0;
@@ -197,7 +219,7 @@ bool has_lua() { return true; }
 
 std::string lua_compile_error(std::string_view source, const Clock& clock) {
   std::string error = lua_source_error(source);
-  if (error.empty()) error = LuaState({}, clock).run(compile_lua_only, &source);
+  if (error.empty()) error = LuaState({}, clock).run(lua_sandbox(clock), compile_lua_only, &source);
   return shortened_lua_error(std::move(error));
 }
 

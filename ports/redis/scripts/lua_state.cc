@@ -4,12 +4,14 @@
 #include <cstring>
 #include <new>
 
+#include "base/check.h"
 #include "ports/redis/c_locale.h"
 
 namespace ringkv {
 namespace {
 
 constexpr size_t kLuaBlockBytes = size_t{32} << 10;
+constexpr size_t kLuaImageBytesMax = size_t{64} << 10;
 constexpr size_t kLuaAlignment = alignof(std::max_align_t);
 // Lua allows 200 nested C calls, but a library function with a buffer takes about 10 KiB for each.
 constexpr size_t kLuaCStackBytesMax = size_t{512} << 10;
@@ -32,13 +34,30 @@ LuaState& LuaState::of(lua_State* lua) {
   return *static_cast<LuaState*>(state);
 }
 
-std::string LuaState::run(lua_CFunction body, void* context) {
+LuaImage LuaState::make_image(lua_CFunction prepare, const Clock& clock) {
+  LuaImage image{.memory = std::make_unique<std::byte[]>(kLuaImageBytesMax)};
+  LuaState state({}, clock);
+  state.unused_ = image.memory.get();
+  state.unused_bytes_ = kLuaImageBytesMax;
+  image.lua = lua_newstate(reallocate, &state);
+  // Freed memory is not used again, so the collector would only take time.
+  lua_gc(image.lua, LUA_GCSTOP, 0);
+  const int error = lua_cpcall(image.lua, prepare, nullptr);
+  CHECK(error == 0 && state.blocks_.empty());
+  image.bytes.assign(image.memory.get(), state.unused_);
+  return image;
+}
+
+std::string LuaState::run(LuaImage& image, lua_CFunction body, void* context) {
   const CLocaleScope locale;  // Lua calls strtod, sprintf and strcoll. No jump may skip this object.
+  std::memcpy(image.memory.get(), image.bytes.data(), image.bytes.size());
+  unused_ = image.memory.get() + image.bytes.size();
+  unused_bytes_ = kLuaImageBytesMax - image.bytes.size();
+  lua_ = image.lua;
+  lua_setallocf(lua_, reallocate, this);
   stack_begin_ = reinterpret_cast<uintptr_t>(__builtin_frame_address(0));
   if (setjmp(exit_) != 0) return limit_error();
-  lua_ = lua_newstate(reallocate, this);
-  // Freed memory is not used again, so the collector would only take time.
-  lua_gc(lua_, LUA_GCSTOP, 0);
+  spend_memory(image.bytes.size());
   set_hook();
   if (lua_cpcall(lua_, body, context) == 0) return {};
   if (lua_type(lua_, -1) != LUA_TSTRING) return "ERR unknown error";

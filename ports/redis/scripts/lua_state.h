@@ -4,6 +4,8 @@
 // destructor. An exceeded limit is not a Lua error. It jumps out of Lua altogether, so no pcall or error
 // handler sees it. The state is never used or closed after that. This class owns and frees the state's
 // memory.
+//
+// Opening the libraries takes longer than most scripts do, so a run begins with a copy of a LuaImage.
 #pragma once
 
 #include <csetjmp>
@@ -20,8 +22,18 @@
 
 namespace ringkv {
 
+class LuaRedis;
+
 // Copying this many bytes counts as one step.
 inline constexpr size_t kLuaCopiedBytesPerStep = 64;
+
+// The bytes of a prepared state. A state points into itself, so each run copies them back to the address at
+// which they were made. That erases every trace of the run before. Only one run can use an image at a time.
+struct LuaImage {
+  std::unique_ptr<std::byte[]> memory;
+  std::vector<std::byte> bytes;  // what `memory` begins with
+  lua_State* lua = nullptr;
+};
 
 class LuaState {
  public:
@@ -33,9 +45,19 @@ class LuaState {
 
   static LuaState& of(lua_State* lua);
 
-  // Calls `body` in a new state, with `context` as its argument. Returns the text of an error reply if it
-  // exceeds a limit or raises an error, and otherwise an empty text. Call this only once.
-  std::string run(lua_CFunction body, void* context);
+  // `prepare` must not fail, and must leave no pointer to anything that changes between runs.
+  static LuaImage make_image(lua_CFunction prepare, const Clock& clock);
+
+  // Calls `body` in a copy of the image, with `context` as its argument. Returns the text of an error reply
+  // if it exceeds a limit or raises an error, and otherwise an empty text. Call this only once.
+  std::string run(LuaImage& image, lua_CFunction body, void* context);
+
+  // The functions of an image find the objects of the present run here.
+  struct Host {
+    LuaRedis* redis = nullptr;
+    uint64_t random_state = 0;  // for math.random
+  };
+  Host& host() { return host_; }
 
   const ScriptLimits& limits() const { return limits_; }
   uint64_t& steps_left() { return steps_left_; }
@@ -63,6 +85,7 @@ class LuaState {
   // earlier.
   Time next_time_check_;
 
+  Host host_;
   lua_State* lua_ = nullptr;
   std::jmp_buf exit_ = {};
   uintptr_t stack_begin_ = 0;
