@@ -493,6 +493,10 @@ void RecordStore::committed(const Commit& commit) {
   for (const auto& [partition, mark] : commit.marks) committed_marks_[partition] = mark;
   mark_commits_ += commit.marks.empty() ? 0 : 1;
   for (const KeyIdentity& key : commit.keys) {
+    heads_.prefetch(key);
+    records_.prefetch(key);
+  }
+  for (const KeyIdentity& key : commit.keys) {
     const auto pinned = pinned_.find(key);
     if (pinned == pinned_.end() || pinned->second.batch != commit.number) continue;  // staged again since
     const EncodedRecord& record = pinned->second.record;

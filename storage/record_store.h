@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -268,6 +269,11 @@ class RecordStore {
     heads_.prefetch(place.identity);
     records_.prefetch(place.identity);
     leaves_.prefetch(place.leaf);
+  }
+  // The records are about to be read. The batch waits for memory twice, instead of twice for each key.
+  void prefetch_records(std::span<const Place> places) const {
+    for (const Place& place : places) records_.prefetch(place.identity);
+    for (const Place& place : places) records_.prefetch_bytes(place.identity);
   }
 
  private:

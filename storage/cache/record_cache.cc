@@ -33,7 +33,19 @@ void RecordCache::insert(const KeyIdentity& key, std::string_view record) {
 }
 
 void RecordCache::erase(const KeyIdentity& key) {
-  if (Position* way = way_of(key)) *way = 0;
+  Set& set = sets_[set_number(key)];
+  for (size_t way = 0; way < kWays; ++way) {
+    if (set.tags[way] == tag_of(key)) set.positions[way] = 0;
+  }
+}
+
+void RecordCache::prefetch_bytes(const KeyIdentity& key) const {
+  constexpr size_t kLines = 3;  // enough for a value of 100 bytes
+  const Set& set = sets_[set_number(key)];
+  for (size_t way = 0; way < kWays; ++way) {
+    if (set.tags[way] != tag_of(key)) continue;
+    for (size_t line = 0; line < kLines; ++line) prefetch_line(at(set.positions[way] + line * sizeof(Set)));
+  }
 }
 
 RecordCache::Header RecordCache::header_at(Position position) const {

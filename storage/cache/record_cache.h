@@ -11,6 +11,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/prefetch.h"
 #include "base/ring/token.h"
 #include "storage/cache/zeroed_array.h"
 
@@ -23,11 +24,14 @@ class RecordCache {
   // Holds until the next insert().
   std::optional<std::string_view> find(const KeyIdentity& key);
   void insert(const KeyIdentity& key, std::string_view record);
+  // This may drop other records too, because it doesn't wait for the log to compare whole keys.
   void erase(const KeyIdentity& key);
   void clear() { begin_ = end_; }
 
   // It will be looked for soon: from memory to the processor's cache meanwhile.
-  void prefetch(const KeyIdentity& key) const { __builtin_prefetch(&sets_[set_number(key)]); }
+  void prefetch(const KeyIdentity& key) const { prefetch_line(&sets_[set_number(key)]); }
+  // Does the same for the record's bytes. It reads the index, so call prefetch() some time before.
+  void prefetch_bytes(const KeyIdentity& key) const;
 
  private:
   using Position = uint64_t;  // counts the bytes that were ever put into the log

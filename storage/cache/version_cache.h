@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/prefetch.h"
 #include "base/ring/token.h"
 #include "storage/cache/vector_patterns.h"
 #include "storage/cache/zeroed_array.h"
@@ -25,7 +26,7 @@ class VersionCache {
   std::optional<RecordHead> find(const KeyIdentity& key);
   bool insert(const KeyIdentity& key, const RecordHead& head);  // false: it isn't plain enough
   // It will be looked for soon: from memory to the processor's cache meanwhile.
-  void prefetch(const KeyIdentity& key) const { __builtin_prefetch(&sets_[set_number(key)]); }
+  void prefetch(const KeyIdentity& key) const { prefetch_line(&sets_[set_number(key)]); }
   void erase(const KeyIdentity& key);
   void clear();
 

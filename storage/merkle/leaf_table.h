@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "base/prefetch.h"
 #include "base/ring/token.h"
 #include "storage/record/record_hash.h"
 
@@ -40,7 +41,7 @@ class LeafTable {
   // It will be changed soon: from memory to the processor's cache meanwhile.
   void prefetch(LeafId id) const {
     const LeafPage* page = pages_[id / kLeavesPerPartition].get();
-    if (page != nullptr) __builtin_prefetch(&(*page)[id % kLeavesPerPartition]);
+    if (page != nullptr) prefetch_line(&(*page)[id % kLeavesPerPartition]);
   }
   void set(LeafId id, const Leaf& leaf);
   const LeafPage* page(Partition partition) const;  // nullptr: all leaves are empty
