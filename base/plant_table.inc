@@ -45,7 +45,7 @@ RINGKV_PLANT(kReadUnwhole, "read-unwhole", "an owner that isn't whole answers re
 RINGKV_PLANT(kReadBeforeRefillCommits, "read-before-refill-commits", "staged records make a partition readable",
              "replication:Refill.IsReadOnlyOnceItsRecordsAreCommitted")
 RINGKV_PLANT(kReadUncommitted, "read-uncommitted", "a read sees what is being written",
-             "replication:Replica.AGetWaitsWhileItsKeyIsBeingWritten")
+             "replication:Replica.AGetWaitsWhileItsKeyIsBeingWritten node:ReadsAtOnce.NeverShowAWriteBeforeItsCommit")
 RINGKV_PLANT(kForgetOperations, "forget-operations", "a coordinator stamps a retried operation again", "seeds")
 RINGKV_PLANT(kStaleEpoch, "stale-epoch", "requests that were routed by an older ring are admitted",
              "node:EpochGate.ARequestOfAnOlderRingIsRefusedWithTheRing "

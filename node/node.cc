@@ -14,6 +14,7 @@
 #include "node/monitoring/serving.h"
 #include "node/node_requests.h"
 #include "node/node_stop.h"
+#include "node/reads_at_once.h"
 #include "ports/redis/sentinel/candidates.h"
 
 namespace ringkv {
@@ -494,6 +495,16 @@ void Node::submit_numbered(const Caller& caller, ClientRequest request, const Re
   Requester counted = requester;
   counted.ticket = ticket_for(request);
   admit(counted.ticket, caller, std::move(request), counted);
+}
+
+// A read must not pass the requests that wait for admission.
+bool Node::may_read_at_once() const {
+  return serving() && !stopping_ && gate_->waiting() == 0 && keeps_one_copy(life_->coordinator().view());
+}
+
+std::optional<UpdateOutcome> Node::read_at_once(const Caller& caller, const KeyReads& reads) {
+  if (!may_read_at_once()) return std::nullopt;
+  return ringkv::read_at_once({*life_, security_.access(), request_counts_, slow_log_}, caller, reads);
 }
 
 bool Node::holds_back(uint64_t connection) const { return gate_->holds_back(connection); }

@@ -67,6 +67,8 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
 
   void submit(const Caller& caller, ClientRequest request, Done done) override;
   void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) override;
+  bool may_read_at_once() const override;
+  std::optional<UpdateOutcome> read_at_once(const Caller& caller, const KeyReads& reads) override;
   void end_waits_of(uint64_t connection, const Status& why) override;
   void drop_reads_of(const Caller& caller, uint64_t connection) override;
   bool holds_back(uint64_t connection) const override;

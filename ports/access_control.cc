@@ -64,8 +64,12 @@ Status AccessControl::admit(const Caller& caller, ClientRequest& request) {
   if (auto* hot = get_body_if<ClientHotKeys>(&request.body))
     narrow_to_readable_buckets(caller.principal, *hot);
   if (auto* slow = get_body_if<ClientSlowRequests>(&request.body)) narrow_to_visible(caller.principal, *slow);
-  if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), clock_.now());
+  if (caller.anonymous) count_use(caller, request, clock_.now());
   return {};
+}
+
+void AccessControl::count_use(const Caller& caller, const ClientRequest& request, Time now) {
+  if (caller.anonymous) open_use_.count(caller.encrypted, is_about_keys(traits_of(request)), now);
 }
 
 Status AccessControl::check(const Caller& caller, const ClientRequest& request) const {

@@ -42,6 +42,13 @@ class AccessControl {
   // needs. A refusal is audited. An admitted put gets the id of the caller's token.
   Status admit(const Caller& caller, ClientRequest& request);
 
+  // Whether admit() would accept the request, and the audit log would leave it out. This changes nothing. A
+  // caller that serves the request without admit() must call count_use().
+  bool admits_without_audit(const Caller& caller, const ClientRequest& request) const {
+    return !is_audited(request) && check(caller, request).ok();
+  }
+  void count_use(const Caller& caller, const ClientRequest& request, Time now);
+
   // If an admitted request belongs in the audit log, returns the function that writes its entry once its
   // reply is known. Otherwise returns an empty function.
   AuditOutcome begin_audit(const Caller& caller, const ClientRequest& request);

@@ -25,10 +25,10 @@ CountedDoor counted_door(ListenerId door) {
 
 }  // namespace
 
-RequestTicket RequestCounts::ticket_for(const ClientRequest& request) const {
-  const auto ticket = [this](CountedOp op, const std::string& bucket) {
+RequestTicket RequestCounts::ticket_for(const ClientRequest& request, Time now) const {
+  const auto ticket = [&](CountedOp op, const std::string& bucket) {
     return RequestTicket{.series = static_cast<uint8_t>(1 + by_bucket_.slot_of(bucket) * kOps + op),
-                         .arrived_at = clock_.now()};
+                         .arrived_at = now};
   };
   if (const auto* get = std::get_if<ClientGet>(&request.body)) return ticket(kCountedGet, get->bucket);
   if (const auto* put = std::get_if<ClientPut>(&request.body)) {
@@ -39,12 +39,12 @@ RequestTicket RequestCounts::ticket_for(const ClientRequest& request) const {
   return {};
 }
 
-void RequestCounts::count(const RequestTicket& ticket, ListenerId door, const Status& outcome) {
+void RequestCounts::count(const RequestTicket& ticket, ListenerId door, const Status& outcome, Time now) {
   if (ticket.series == 0) return;
   const size_t slot = (ticket.series - 1U) / kOps;
   const size_t op = (ticket.series - 1U) % kOps;
   const size_t series = counted_door(door) * kOps + op;
-  durations_[op].add(clock_.now() - ticket.arrived_at);
+  durations_[op].add(now - ticket.arrived_at);
   by_bucket_.count(slot,
                    op == kCountedGet || op == kCountedScan ? BucketCounts::kReads : BucketCounts::kWrites);
   // A false condition is a correct answer, like a get that finds no value.

@@ -31,9 +31,13 @@ class RequestCounts {
       : clock_(clock), on_answered_(std::move(on_answered)) {}
 
   // Call when a request arrives. For a kind of request that is not counted, the ticket counts nothing.
-  RequestTicket ticket_for(const ClientRequest& request) const;
+  RequestTicket ticket_for(const ClientRequest& request) const { return ticket_for(request, clock_.now()); }
+  RequestTicket ticket_for(const ClientRequest& request, Time now) const;
   // Call once, when the request is answered. `door` is the port that the request came through.
-  void count(const RequestTicket& ticket, ListenerId door, const Status& outcome);
+  void count(const RequestTicket& ticket, ListenerId door, const Status& outcome) {
+    count(ticket, door, outcome, clock_.now());
+  }
+  void count(const RequestTicket& ticket, ListenerId door, const Status& outcome, Time now);
   // Like count(), but also returns how long the request waited for admission. Other requests may start during
   // this call.
   Duration count_answer(const RequestTicket& ticket, ListenerId door, const ClientReply& reply) {

@@ -5,9 +5,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 
 #include "base/requests/client_message.h"
+#include "base/requests/key_reads.h"
 #include "base/requests/requester.h"
+#include "base/requests/update_codec.h"
 #include "base/security/principal.h"
 
 namespace ringkv {
@@ -28,6 +31,14 @@ class RequestService {
   // Like submit(), but needs no closure for each request. The answer goes to RequestDoor::answer() of the
   // port that `requester` names. If no answer comes, the node closes that port's connections.
   virtual void submit_numbered(const Caller& caller, ClientRequest request, const Requester& requester) = 0;
+
+  // Reads keys within the call, if this node has their only copy in memory. Roles and statistics apply as to
+  // one get for each key. If it returns nothing, it has counted nothing, and the port must submit the reads.
+  // It never succeeds while may_read_at_once() is false, which is much cheaper to ask.
+  virtual bool may_read_at_once() const { return false; }
+  virtual std::optional<UpdateOutcome> read_at_once(const Caller& /*caller*/, const KeyReads& /*reads*/) {
+    return std::nullopt;
+  }
 
   // Answers the watches and waiting scans that name this connection in their `wait_name` with the error
   // `why`. A port calls it when a connection or its login ends.

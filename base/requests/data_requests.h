@@ -55,6 +55,8 @@ struct ClientPut {
   std::shared_ptr<const AtomicStep> step = {};
   // Only within a process. These are the hashes of `bucket` and `key`, if the caller has needed them too.
   std::optional<KeyHashes> hashes = {};
+  // Only within a process. The caller never repeats the put, so its outcome need not be kept for a retry.
+  bool is_sent_once = false;
 
   const WriteTraits& traits() const { return traits_of(change); }
   bool is_delete() const { return std::holds_alternative<Delete>(change); }

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "base/requests/data_requests.h"
+#include "base/requests/key_reads.h"
 #include "base/time.h"
 
 namespace ringkv {
@@ -20,6 +21,7 @@ class Idleness {
   void on_request(const ClientGet& get, Time now) {
     if (!get.is_of_restore) last_request_at_ = now;
   }
+  void on_request(const KeyReads& /*reads*/, Time now) { last_request_at_ = now; }
   void on_request(const ClientPut& put, Time now) {
     if (!put.is_of_restore()) last_request_at_ = now;
   }

@@ -110,6 +110,11 @@ class Life final : public DataPlane, private Committer::Observer {
     }
     perform(outbox);
   }
+  // See read_sole_copies().
+  std::optional<UpdateOutcome> read_at_once(const KeyReads& reads, Moment moment) {
+    idleness_.on_request(reads, moment.now);
+    return failed_ ? std::nullopt : coordinator_.read_at_once(reads, moment.wall_now);
+  }
   bool is_cluster_idle() const { return idleness_.is_cluster_idle(environment_.clock.now()); }
   // Requests for the CutKeeper.
   template <class Request>

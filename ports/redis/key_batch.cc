@@ -110,10 +110,10 @@ Status KeyBatch::plan(Command& command, RespSession& session) {
 }
 
 Status KeyBatch::plan_operations(Command& command) {
-  Result<std::vector<RespKeyOperation>> operations = resp_operations_of(command.call, arrived_at_ms_);
+  Result<std::vector<KeyOperation>> operations = resp_operations_of(command.call, arrived_at_ms_);
   if (!operations.ok()) return operations.status();
   const RespOnKeys::Reads reads = std::get<RespOnKeys>(command.call.command->action).reads;
-  for (RespKeyOperation& planned : *operations)
+  for (KeyOperation& planned : *operations)
     add_operation(command, std::move(planned), reads != RespOnKeys::Reads::kExistence);
   return {};
 }
@@ -146,7 +146,7 @@ Status KeyBatch::plan_program(Command& command, size_t key_place, RespVersion ve
   return {};
 }
 
-void KeyBatch::add_operation(Command& command, RespKeyOperation&& planned, bool needs_value) {
+void KeyBatch::add_operation(Command& command, KeyOperation&& planned, bool needs_value) {
   const size_t number = find_or_add_key(planned.key);
   Key& key = keys_[number];
   key.needs_value = key.needs_value || needs_value;

@@ -78,7 +78,7 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   Status plan_operations(Command& command);
   Status plan_script(Command& command, RespSession& session);
   Status plan_program(Command& command, size_t key_place, RespVersion version);
-  void add_operation(Command& command, RespKeyOperation&& planned, bool needs_value);
+  void add_operation(Command& command, KeyOperation&& planned, bool needs_value);
   size_t find_or_add_key(std::string_view name);
   Status advance(RespRun& run);
   Status take_outcome(Key& key, const ClientReply& reply) const;

@@ -21,10 +21,11 @@ OperationFault fault_of(const OperationResult& result, RespOnKeys::Reads reads) 
 
 }  // namespace
 
-Result<std::vector<RespKeyOperation>> resp_operations_of(RespCall& call, int64_t now_ms) {
+Result<std::vector<KeyOperation>> resp_operations_of(RespCall& call, int64_t now_ms) {
   const auto& action = std::get<RespOnKeys>(call.command->action);
   RespArguments& arguments = call.arguments;
-  std::vector<RespKeyOperation> operations;
+  std::vector<KeyOperation> operations;
+  operations.reserve(call.command->keys.last < 0 ? arguments.size() - 1 : 1);
   Status mistake;
   call.for_each_key([&](size_t place) {
     if (!mistake.ok()) return;

@@ -4,9 +4,9 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
 #include <vector>
 
+#include "base/requests/key_reads.h"
 #include "ports/redis/resp_command.h"
 #include "ringkv/status.h"
 #include "ringkv/update.h"
@@ -14,13 +14,9 @@
 
 namespace ringkv {
 
-struct RespKeyOperation {
-  std::string_view key;  // points into the arguments of the call
-  Operation operation;
-};
-
-// Returns one operation for each key. It fails if the command's arguments are invalid for any of its keys.
-Result<std::vector<RespKeyOperation>> resp_operations_of(RespCall& call, int64_t now_ms);
+// Returns one operation for each key. The keys point into the arguments of the call. It fails if the
+// command's arguments are invalid for any of its keys.
+Result<std::vector<KeyOperation>> resp_operations_of(RespCall& call, int64_t now_ms);
 
 // Writes the command's reply. If any of the answer's results has a fault, the first fault becomes the reply.
 void resp_write_answer(const RespCommand& command, const RespAnswer& answer, RespWriter& out);

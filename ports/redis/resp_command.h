@@ -19,8 +19,8 @@
 
 namespace ringkv {
 
-// The input from which a command builds the operation for one of its keys. Arguments other than keys may be
-// moved from if the reply doesn't need them.
+// The input from which a command builds the operation for one of its keys. A command that writes may move
+// from arguments other than keys, if its reply doesn't need them.
 struct RespQuestion {
   RespArguments& arguments;
   size_t key_place = 1;

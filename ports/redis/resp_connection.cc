@@ -132,7 +132,7 @@ size_t RespConnection::serve(std::string_view available) {
     used += *taken;
     if (!parser_.has_command()) continue;
     ++session_.port.totals.commands;
-    accept(dispatcher_.dispatch(parser_.take()), available.size() - used);
+    accept(dispatcher_.dispatch(parser_.take(), runs_.empty()), available.size() - used);
   }
   return used;
 }

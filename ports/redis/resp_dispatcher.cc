@@ -13,6 +13,7 @@
 #include "ports/redis/atomic/atomic_scope.h"
 #include "ports/redis/command_table.h"
 #include "ports/redis/missing_databases.h"
+#include "ports/redis/read_at_once.h"
 #include "ports/redis/resp_counts.h"
 #include "ports/redis/resp_errors.h"
 #include "ports/redis/resp_refusals.h"
@@ -65,7 +66,7 @@ RespTask task_of(RespCall call, const RespSession& session, bool is_atomic) {
 
 }  // namespace
 
-RespTask RespDispatcher::dispatch(RespArguments arguments) {
+RespTask RespDispatcher::dispatch(RespArguments arguments, bool is_first) {
   const Result<const RespCommand*> found = resp_command_of(arguments);
   if (!found.ok()) {
     if (is_from_browser(arguments[0])) return {.then = RespTask::Then::kIsBrowser};
@@ -97,6 +98,7 @@ RespTask RespDispatcher::dispatch(RespArguments arguments) {
   if (transaction_ && command.name == "reset") transaction_.reset();
   RespCall call{&command, std::move(arguments)};
   if (transaction_) return queue(std::move(call));
+  if (RespTask task; is_first && resp_read_at_once(call, session_, task.reply)) return task;
   const bool is_atomic = resp_is_atomic_write(call, session_);
   if (!is_atomic) {
     if (const Status status = resp_check_key_by_key(call, session_); !status.ok())

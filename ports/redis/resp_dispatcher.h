@@ -35,7 +35,8 @@ class RespDispatcher {
   explicit RespDispatcher(RespSession& session) : session_(session) {}
 
   // Every earlier command without a key must have ended, because such a command may change the session.
-  RespTask dispatch(RespArguments arguments);
+  // `is_first` says that all earlier commands have ended, so that this one may read its keys at once.
+  RespTask dispatch(RespArguments arguments, bool is_first);
 
   // The memory that the open transaction and the watched keys take.
   size_t held_bytes() const;

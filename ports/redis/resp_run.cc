@@ -12,13 +12,10 @@
 #include "ports/redis/resp_errors.h"
 
 namespace ringkv {
-namespace {
 
-Status reply_is_too_large() {
+Status resp_reply_too_large() {
   return too_large(cat("the reply would exceed ", human_bytes(kRespReplyBytesMax), ": ask for less at once"));
 }
-
-}  // namespace
 
 RespRun::RespRun(Shared& shared, uint64_t number, std::unique_ptr<RespJob> job, std::string reply,
                  size_t argument_bytes)
@@ -118,13 +115,14 @@ void RespRun::update(size_t tag, std::string_view bucket, std::string_view key,
                     .key = std::string(key),
                     .change = EncodedUpdate{encode_update(operations, keep_going), /*joins_siblings=*/true},
                     .operation = session().port.operation_ids.next(),
-                    .if_revision = if_revision},
+                    .if_revision = if_revision,
+                    .is_sent_once = true},
           kRequestTimeoutDefault});
 }
 
 Status RespRun::hold(size_t bytes) {
   result_bytes_ += bytes;
-  if (result_bytes_ > kRespReplyBytesMax) return reply_is_too_large();
+  if (result_bytes_ > kRespReplyBytesMax) return resp_reply_too_large();
   if (shared_.memory.set(held_bytes_, held_bytes_ + bytes) || result_bytes_ <= DoorBudget::kSmallBytesMax)
     return {};
   return overloaded(cat(human_bytes(session().port.node.budget.upload_bytes()),
@@ -132,7 +130,7 @@ Status RespRun::hold(size_t bytes) {
 }
 
 Status RespRun::check_reply_bytes() const {
-  return reply_.size() > kRespReplyBytesMax ? reply_is_too_large() : Status();
+  return reply_.size() > kRespReplyBytesMax ? resp_reply_too_large() : Status();
 }
 
 }  // namespace ringkv

@@ -26,6 +26,8 @@ namespace ringkv {
 // A command with many keys has at most this many requests in flight.
 inline constexpr size_t kRespRequestsAtOnceMax = 128;
 
+Status resp_reply_too_large();
+
 class RespRun;
 
 // A job has ended when one of its methods returns with no request unanswered. The job must have written its

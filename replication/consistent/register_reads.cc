@@ -11,6 +11,7 @@
 #include "replication/consistent/register_write.h"
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/reads/gets.h"
+#include "replication/coordinator/reads/sole_copy.h"
 #include "storage/record/record_codec.h"
 
 namespace ringkv {
@@ -88,6 +89,17 @@ std::optional<ClientReply> sole_owner_reply(const GetRequest::Question& question
 // ---- Asking
 
 void RegisterReads::start(const Arrival& arrival, GetRequest::Question&& question, MessageOutbox& outbox) {
+  if (std::optional<OwnCopy> copy = read_sole_copy(environment_, question, arrival.now)) {
+    const RingView& view = environment_.view;
+    const SoleOwner owner{RegisterQuorum(view, question.place.partition).owner_mark(), view.ring().epoch()};
+    std::optional<ClientReply> reply =
+        sole_owner_reply(question, std::move(copy->record), owner, milliseconds(arrival.wall_now));
+    if (reply) {
+      ++statistics_.quick_gets;
+      return environment_.answer_at_once(arrival.requester, request_kind_of(question), *std::move(reply),
+                                         outbox);
+    }
+  }
   environment_.held_bytes += question.key.size();
   begin(arrival.requester, std::move(question), arrival.now, arrival.now, outbox);
 }

@@ -57,12 +57,6 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
   return reply;
 }
 
-ClientReply joined_reply(const GetRequest& get, const RingView& view, bool confirmed, uint64_t now_ms) {
-  return ringkv::joined_reply(
-      get.question(), get.record(), get.excerpt(),
-      {.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed}, now_ms);
-}
-
 Result<UpdateOutcome> results_of_reads(const GetRequest::Question& question, const Record& record,
                                        std::string_view excerpt, uint64_t now_ms) {
   if (!excerpt.empty()) {
@@ -117,6 +111,22 @@ ClientReply joined_reply(const GetRequest::Question& question, const Record& rec
   if (value) show_in(result, *std::move(value));
   result.last_expires_at_ms = result.expires_at_ms;
   return {.body = std::move(result), .seen = client.seen};
+}
+
+ClientReply client_reply(const GetRequest::Question& question, const Record& record, std::string_view excerpt,
+                         GetResult result, uint64_t now_ms) {
+  const auto* client = question.as<ForClient>();
+  if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue || !excerpt.empty() ||
+      shows_joined_value(record, now_ms))
+    return joined_reply(question, record, excerpt, std::move(result), now_ms);
+  if (client->shows == ForClient::Shows::kExistence)
+    return {.body = ExistsAnswer{record.has_live_value(now_ms)}};
+  if (!client->reads.empty()) return joined_reply(question, record, excerpt, std::move(result), now_ms);
+  result.values = live_values(record, now_ms);
+  result.expires_at_ms = first_expiry_of(record, now_ms);
+  result.last_expires_at_ms = last_expiry_of(record, now_ms);
+  result.group_token = group_token_of(question);
+  return {.body = std::move(result), .seen = client->seen};
 }
 
 PutReceipt receipt(const RingView& view, const std::vector<NodeId>& acknowledged_by, bool synced,
@@ -190,21 +200,9 @@ ClientReply reply_for_purpose(const GetRequest& get, const RingView& view, bool 
   if (question.as<ForRetriedPut>() != nullptr) return retried_put(get, view, confirmed);
   if (question.as<ForLocalGet>() != nullptr) return local_get_reply(get.record(), context_of(get), now_ms);
   if (question.as<ForExplain>() != nullptr) return explain_reply(get, view, now_ms);
-  const auto* client = question.as<ForClient>();
-  if (client == nullptr || client->shows == ForClient::Shows::kJoinedValue || !get.excerpt().empty() ||
-      shows_joined_value(get.record(), now_ms))
-    return joined_reply(get, view, confirmed, now_ms);
-  if (client->shows == ForClient::Shows::kExistence)
-    return {.body = ExistsAnswer{get.record().has_live_value(now_ms)}};
-  if (!client->reads.empty()) return joined_reply(get, view, confirmed, now_ms);
-  return {.body = GetResult{.values = live_values(get.record(), now_ms),
-                            .context = context_of(get),
-                            .epoch = view.ring().epoch(),
-                            .unconfirmed = !confirmed,
-                            .expires_at_ms = first_expiry_of(get.record(), now_ms),
-                            .group_token = group_token_of(question),
-                            .last_expires_at_ms = last_expiry_of(get.record(), now_ms)},
-          .seen = client->seen};
+  return client_reply(question, get.record(), get.excerpt(),
+                      {.context = context_of(get), .epoch = view.ring().epoch(), .unconfirmed = !confirmed},
+                      now_ms);
 }
 
 }  // namespace

@@ -34,6 +34,10 @@ std::string reads_of(const ClientGet& get);
 ClientReply joined_reply(const GetRequest::Question& question, const Record& record, std::string_view excerpt,
                          GetResult result, uint64_t now_ms);
 
+// The answer to any get or exists of a client outside consistent buckets. The arguments are as above.
+ClientReply client_reply(const GetRequest::Question& question, const Record& record, std::string_view excerpt,
+                         GetResult result, uint64_t now_ms);
+
 std::string watch_cursor(const Place& place, const Record& record, uint64_t now_ms);
 
 // A read that fails has read nothing; but to say so of a put that was tried before would be a lie.

@@ -13,6 +13,7 @@
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/reads/scan_question.h"
 #include "replication/coordinator/restore_rules.h"
+#include "storage/record/record_codec.h"
 
 namespace ringkv {
 namespace {
@@ -63,6 +64,7 @@ void Coordinator::on(const Arrival& arrival, ClientPut&& put, MessageOutbox& out
   const std::string stored = (*bucket)->stored_name();
   Place place =
       environment_.view.place(stored, put.key, put.hashes && stored == put.bucket ? &*put.hashes : nullptr);
+  environment_.settings.replica->prefetch_for_write(place);
   if (!arrival.requester.forwarded_by && !arrival.is_for_typed_value && !put.is_atomic() && !put.is_run() &&
       !finishes_atomic_write(put))
     hot_keys_.count({put.step ? (*bucket)->name : put.bucket, put.key, true}, place, arrival.wall_now);
@@ -441,6 +443,14 @@ void Coordinator::start_get(const Arrival& arrival, GetRequest::Question&& quest
     return environment_.answer(arrival.requester, get_failure(question, std::move(status)), outbox);
   }
   if (question.is_consistent) return registers_->read(arrival, std::move(question), outbox);
+  if (const std::optional<OwnCopy> copy = read_sole_copy(environment_, question, arrival.now)) {
+    GetResult result{.context = Context(encode_client_context(copy->record, copy->mark, question.place.tag)),
+                     .epoch = environment_.view.ring().epoch()};
+    ClientReply reply =
+        client_reply(question, copy->record, {}, std::move(result), milliseconds(arrival.wall_now));
+    return environment_.answer_at_once(arrival.requester, request_kind_of(question), std::move(reply),
+                                       outbox);
+  }
   if (question.is_hot() && environment_.settings.coalesce_gets)
     return shared_gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);
   gets_.start(arrival.requester, std::move(question), moment_of(arrival), outbox);

@@ -22,6 +22,7 @@
 #include "replication/coordinator/reads/gets.h"
 #include "replication/coordinator/reads/scans.h"
 #include "replication/coordinator/reads/shared_gets.h"
+#include "replication/coordinator/reads/sole_copy.h"
 #include "replication/coordinator/register_service.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/protocol/core.h"
@@ -76,6 +77,9 @@ class Coordinator final : public ProtocolCore {
 
   void on(const Arrival& arrival, ClientPut&& put, MessageOutbox& outbox);
   void on(const Arrival& arrival, const ClientGet& get, MessageOutbox& outbox);
+  std::optional<UpdateOutcome> read_at_once(const KeyReads& reads, WallMicros wall_now) {
+    return read_sole_copies(environment_, reads, hot_keys_, wall_now);
+  }
   void on(const Arrival& arrival, const ClientScan& scan, MessageOutbox& outbox) {
     start_scan(arrival, scan, nullptr, outbox);
   }

@@ -78,6 +78,8 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
   if (!draft.ok()) return environment_.refuse(arrival, put, place.tag, draft.status(), outbox);
   draft->stamp.declines_typed = declines_typed;
 
+  // A put that has been elsewhere has an entry in the table of operations, which must learn its outcome.
+  const bool may_be_repeated = !put.is_sent_once || put.first_tried || arrival.requester.forwarded_by;
   environment_.held_bytes += bytes;
   const RequestNumber request =
       puts_.add([this] { return environment_.numbers.next(); }, arrival.requester,
@@ -89,7 +91,7 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .primary = put.primary,
                                   .sync = draft->stamp.sync,
                                   .deadline = arrival.deadline,
-                                  .operation = put.operation,
+                                  .operation = may_be_repeated ? put.operation : OperationId(),
                                   .held_bytes = bytes,
                                   .counted_as = put.is_delete() ? RequestKind::kDelete : RequestKind::kPut,
                                   .api_token = put.token,

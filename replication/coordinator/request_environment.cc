@@ -18,6 +18,13 @@ void RequestEnvironment::answer(const Requester& requester, ClientReply reply, M
   }
 }
 
+void RequestEnvironment::answer_at_once(const Requester& requester, RequestKind kind, ClientReply&& reply,
+                                        MessageOutbox& outbox) {
+  statistics.count(kind, reply.status, Duration());
+  reply.timing.last_owner = settings.self;
+  answer(requester, std::move(reply), outbox);
+}
+
 void RequestEnvironment::refuse(const Arrival& arrival, const ClientPut& put, KeyTag tag, Status why,
                                 MessageOutbox& outbox) {
   CHECK(!why.ok());

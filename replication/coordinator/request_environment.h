@@ -53,6 +53,9 @@ struct RequestEnvironment {
 
   // To the door that it came through, or to the node that has forwarded it.
   void answer(const Requester& requester, ClientReply reply, MessageOutbox& outbox);
+  // Answers and counts a read that has used only this node's memory.
+  void answer_at_once(const Requester& requester, RequestKind kind, ClientReply&& reply,
+                      MessageOutbox& outbox);
 
   // Nothing was written. A retry that was refused is remembered: its first try, should it come late, must not
   // be taken.

@@ -79,7 +79,6 @@ size_t Replica::bytes_of(const Change& change) {
 }
 
 void Replica::on(StampPut&& put, Moment moment, MessageOutbox& outbox) {
-  store_.prefetch(put.place);
   if (Status status = check_owned(put.place, put.key); !status.ok())
     return refuse(put, std::move(status), outbox);
   drop_unknown_marks(put, store_.retired());

@@ -86,6 +86,9 @@ class Replica final : public OwnReplica, private KeyChanges {
   void on(StampRun&& run, Moment moment, MessageOutbox& outbox) override {
     runs_.on(std::move(run), moment, outbox);
   }
+  std::optional<OwnCopy> read_at_once(const Place& place, bool is_part_of_step) override;
+  void prefetch_for_write(const Place& place) const override { store_.prefetch(place); }
+  void prefetch_for_reads(std::span<const Place> places) const override { store_.prefetch_records(places); }
   bool is_complete(Partition partition) const override { return wholeness_.is_whole(partition); }
   Status check_stamps_runs(Partition partition) const override { return runs_.check_stamps(partition); }
   void on(NodeId from, ReplicaPut&& put, Moment moment, MessageOutbox& outbox);
@@ -192,6 +195,8 @@ class Replica final : public OwnReplica, private KeyChanges {
   // Each get or change that has waited counts as so many bytes of a step, besides its record.
   static constexpr size_t kStepBytesOfWaiter = 256;
 
+  // A get sees committed state, so it waits while its key is being written. Returns that batch, or 0.
+  BatchNumber batch_before_get(const Place& place) const;
   bool is_step_full() const { return step_bytes_ >= settings_.step_bytes_max; }
   static Time deadline_of(const Change& change);
   static size_t bytes_of(const Change& change);

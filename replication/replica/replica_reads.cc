@@ -169,17 +169,35 @@ SumLeaf Replica::leaf_check_for(const Get& get) const {
   return store_.is_leaf_verified(leaf) ? SumLeaf::kIfAbsent : SumLeaf::kAlways;
 }
 
-// A get sees committed state, so it waits while its key is being written.
+BatchNumber Replica::batch_before_get(const Place& place) const {
+  if (planted(Plant::kReadUncommitted)) return 0;
+  return store_.being_written(place);
+}
+
+std::optional<OwnCopy> Replica::read_at_once(const Place& place, bool is_part_of_step) {
+  if (is_part_of_step && is_step_full()) return std::nullopt;
+  if (!check_owned(place, "").ok() || !wholeness_.is_whole(place.partition) ||
+      wholeness_.readable_after(place.partition) > store_.last_committed() || batch_before_get(place) != 0)
+    return std::nullopt;
+  StoredRecord stored;
+  const Result<Lookup> found = store_.read_cached(place, stored);
+  if (!found.ok() || *found == Lookup::kWouldBlock) return std::nullopt;
+  Result<Record> record = *found == Lookup::kAbsent ? Record() : stored.decode();
+  if (!record.ok()) return std::nullopt;
+  std::optional<OwnCopy> copy(
+      {*std::move(record), store_.committed_marks()[place.partition], stored.bytes().size()});
+  store_.restore(copy->record.context, copy->mark);
+  if (is_part_of_step) step_bytes_ += copy->stored_bytes;
+  return copy;
+}
+
 void Replica::answer_or_read(Get&& waiting, MessageOutbox& outbox) {
   const ReplicaGet& asked = waiting.get;
   if (is_step_full()) {
     gets_waiting_.emplace(committed_, WaitingGet{std::move(waiting), std::nullopt});
     return;
   }
-  const BatchNumber batch = store_.being_written(asked.place);
-  bool awaits_commit = batch != 0;
-  if (planted(Plant::kReadUncommitted)) awaits_commit = false;
-  if (awaits_commit) {
+  if (const BatchNumber batch = batch_before_get(asked.place); batch != 0) {
     gets_waiting_.emplace(batch, WaitingGet{std::move(waiting), std::nullopt});
     return;
   }

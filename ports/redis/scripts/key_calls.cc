@@ -120,12 +120,12 @@ Status KeyCalls::run_without_key(const RespCall& call, RespWriter& out) const {
 // The operations of one command either all read or all write.
 Status KeyCalls::run_operations(RespCall& call, RespWriter& out) {
   const auto asked_at_ms = static_cast<int64_t>(now_ms_);
-  const Result<std::vector<RespKeyOperation>> operations = resp_operations_of(call, asked_at_ms);
+  const Result<std::vector<KeyOperation>> operations = resp_operations_of(call, asked_at_ms);
   if (!operations.ok()) return operations.status();
   std::vector<OperationResult> written;
   written.reserve(operations->size());
   std::vector<const OperationResult*> results;
-  for (const RespKeyOperation& planned : *operations) {
+  for (const KeyOperation& planned : *operations) {
     const bool reads = planned.operation.kind == Operation::Kind::kRead;
     CountedKey& key = keys_.at(planned.key);
     results.push_back(reads ? &key.read() : &written.emplace_back(key.apply(planned.operation)));

@@ -34,6 +34,30 @@ TEST(Replica, AGetWaitsWhileItsKeyIsBeingWritten) {
   EXPECT_EQ(std::get<GetResult>(peer.answer(2)->body).values, Values{"v"});
 }
 
+TEST(Replica, AGetOfTheOnlyCopyNeedsNoMessage) {
+  PeerFixture peer;
+  peer.put("k", "v");
+  MessageOutbox outbox;
+  peer.coordinator->on(peer.arrival(7), ClientGet{.key = "k"}, outbox);
+  ASSERT_EQ(outbox.envelopes().size(), 1U);
+  const auto* answer = std::get_if<ClientAnswer>(&outbox.envelopes().front().message);
+  ASSERT_NE(answer, nullptr);
+  const auto& result = std::get<GetResult>(answer->reply.body);
+  EXPECT_EQ(result.values, Values{"v"});
+  EXPECT_FALSE(result.unconfirmed);
+}
+
+TEST(Replica, OnlyAPutThatMayBeRepeatedEntersTheTableOfOperations) {
+  PeerFixture peer;
+  const OperationTable& operations = peer.coordinator->environment().operations;
+  peer.ask(1, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = {9, 1}, .is_sent_once = true});
+  peer.commit();
+  EXPECT_EQ(peer.answer(1)->status, Status());
+  EXPECT_EQ(operations.size(), 0U);
+  peer.ask(2, ClientPut{.key = "k", .change = PutValue{"v"}, .operation = {9, 2}});
+  EXPECT_EQ(operations.size(), 1U);
+}
+
 TEST(Replica, AGetOfAKeyThatIsOnlyStagedAnswersWithWhatIsCommitted) {
   PeerFixture peer;
   peer.put("k", "old");

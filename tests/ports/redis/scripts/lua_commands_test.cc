@@ -69,7 +69,7 @@ class ScriptPortTest : public testing::Test, public RequestService, public Progr
   }
 
   std::string call(RespArguments arguments) {
-    RespTask task = dispatcher_.dispatch(std::move(arguments));
+    RespTask task = dispatcher_.dispatch(std::move(arguments), false);
     RespRun run(shared_, 0, std::move(task.job), std::move(task.reply), 0);
     if (!run.is_done()) run.start();
     for (; !shared_.outbox.empty(); shared_.outbox.pop_front())
@@ -126,7 +126,7 @@ TEST_F(ScriptPortTest, CallsOutsideOfTheKeyAreRefused) {
 }
 
 TEST_F(ScriptPortTest, AnEvalThatWaitsForItsKeyHasFilledTheCache) {
-  const RespTask waiting = dispatcher_.dispatch({"EVAL", kGet, "1", "busy"});
+  const RespTask waiting = dispatcher_.dispatch({"EVAL", kGet, "1", "busy"}, false);
 
   EXPECT_EQ(waiting.keys.size(), 1U);
   EXPECT_EQ(call({"EVALSHA", ScriptCache::digest_of(kGet), "1", "k"}), "$3\r\nold\r\n");
