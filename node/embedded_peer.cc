@@ -84,6 +84,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   Peer(const Options& options, std::unique_ptr<DataDirectory> directory, Identity identity)
       : durability_(options.durability),
         inline_writes_(options.inline_writes),
+        audits_data_(options.audit_data),
         callback_log_(options),
         directory_(std::move(directory)),
         identity_(std::move(identity)),
@@ -213,6 +214,12 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
       directory_.reset();
     });
     return close_status_;
+  }
+
+  bool submit_own_get(ClientRequest& request, CallBacklog::Done& done) {
+    if (audits_data_ || !is_alone_.load(std::memory_order_relaxed) || is_thread_of(*this)) return false;
+    submit(std::move(request), std::move(done));
+    return true;
   }
 
  private:
@@ -444,6 +451,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   const ProcessMark process_;
   const Durability durability_;
   const bool inline_writes_;
+  const bool audits_data_;
   CallbackLog callback_log_;
   SystemRandom random_;
   std::unique_ptr<DataDirectory> directory_;  // outlives the engine: holds the lock
@@ -514,6 +522,10 @@ Result<std::unique_ptr<Db>> try_to_open_peer(const Options& options) {
 }
 
 }  // namespace
+
+bool submit_own_get(Db& peer, ClientRequest& request, std::function<void(ClientReply)>& done) {
+  return static_cast<Peer&>(peer).submit_own_get(request, done);
+}
 
 Result<std::unique_ptr<Db>> open_peer(const Options& given) {
   const Result<bool> requires_tls = must_require_tls(given);

@@ -9,6 +9,7 @@
 #include <system_error>
 #include <thread>
 #include <utility>
+#include <variant>
 
 #include "base/check.h"
 #include "base/environment/forks.h"
@@ -21,6 +22,7 @@
 #include "client/api/mirror/mirror_host.h"
 #include "client/client_loop.h"
 #include "node/closing_at_exit.h"
+#include "node/embedded_peer.h"
 #include "node/ignored_options.h"
 #include "node/process_limits.h"
 #include "node/sharing/holder.h"
@@ -188,6 +190,11 @@ class SharedDb final : public Db, public MirrorHost {
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_call(*this, request, inherited_store_error(), std::move(done));
     if (is_closed_) return refuse_call(*this, request, closed_store_error(name_), std::move(done));
+    // Callbacks belong on the client's thread, and writes keep their order there.
+    if (request.caller_waits && std::holds_alternative<ClientGet>(request.body)) {
+      const std::shared_ptr<Db> peer = holder_.peer();
+      if (peer != nullptr && submit_own_get(*peer, request, done)) return;
+    }
     loop_.submit(std::move(request), [this, done = std::move(done)](ClientReply&& reply) {
       if (reply.epoch != 0) epoch_.store(reply.epoch, std::memory_order_relaxed);
       if (reply.status.code() == StatusCode::kUnavailable && !is_served_ && !is_closed_)

@@ -2,10 +2,12 @@
 import asyncio
 import json
 import os
+import re
 import shutil
 import signal
 import threading
 import unittest
+import urllib.request
 
 from sharing import AS_NOBODY, MEMBER, NOBODY, Sharing, needs_root
 from support import WAIT_S, free_ports, kvctl, ringkv, wait_until
@@ -103,6 +105,58 @@ class Opening(Sharing):
         db.put("k", b"v")
         self.assertTrue(db.create_join_token().startswith("rkj1."))
         self.assertIn(b"the store's user", kvctl("--data", self.data, "whoami").stdout)
+
+
+class GetsOfTheHolder(Sharing):
+    def gets_by_port(self, db):
+        with urllib.request.urlopen(f"http://{db.http_address}/metrics", timeout=WAIT_S) as answer:
+            rows = re.findall(r'^ringkv_requests_total{door="(\w+)",op="get",outcome="ok"} (\d+)',
+                              answer.read().decode(), re.MULTILINE)
+        return {port: int(count) for port, count in rows if int(count)}
+
+    def test_they_skip_the_socket_from_the_takeover_until_the_close(self):
+        holder = self.start_member(http_address="127.0.0.1:0")
+        db = self.open_shared(http_address="127.0.0.1:0")
+        db.create_bucket("exact", conflict="consistent")
+        self.ask(holder, "db.put('k', b'old', bucket='exact')")
+        self.assertEqual((db.get("k", bucket="exact").value, self.gets_by_port(db)), (b"old", {"client": 1}))
+
+        self.end(holder)
+        db.put("plain", b"v", timeout=WAIT_S)
+        self.assertEqual(db.get("k", bucket="exact").value, b"old")
+        revision = self.ask(self.start_member(http_address="127.0.0.1:0"),
+                            "db.put('k', b'new', bucket='exact').revision")
+        found = db.get("k", bucket="exact")
+        self.assertEqual((found.value, found.revision, db.exists("plain")), (b"new", int(revision), True))
+        with ringkv.open(self.data, shared=True, http_address="127.0.0.1:0") as with_new_address:
+            wait_until(lambda: self.gets_by_port(with_new_address) == {"embedded": 3}, "the gets are counted")
+
+        db.close()
+        with self.assert_fails(ringkv.Code.CLOSED):
+            db.get("plain")
+
+    def test_they_are_audited(self):
+        entries = []
+        db = self.open_shared(tls=True, audit_data=True, audit=lambda line: entries.append(json.loads(line)))
+        db.put("written", b"v")
+        db.get("read")
+
+        def entry_of(key):
+            return next((entry for entry in entries if key in entry["target"]), None)
+        wait_until(lambda: entry_of("read"), "the get is audited")
+        self.assertEqual(entry_of("read")["who"], entry_of("written")["who"])
+
+    def test_a_child_cannot_read_the_copy_of_its_parent(self):
+        self.assert_script_prints("""
+            import os, ringkv
+            db = ringkv.open_dict("data", partitions=16)
+            db["k"] = 1
+            if os.fork() == 0:
+                try: db["k"]
+                except ringkv.Error as error: print(error.code.name)
+            else:
+                os.wait()
+        """, "FORBIDDEN\n")
 
 
 class Takeover(Sharing):
