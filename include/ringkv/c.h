@@ -21,7 +21,7 @@
 // handles need one thread at a time, unless a function says otherwise. No handle may be freed while in use.
 // After fork(), a store works only in the parent; ringkv/db.h has the details.
 //
-// Compatibility. All types are opaque. Later releases add functions and codes, and change none of these.
+// Compatibility. All handles are opaque. Later releases add functions and codes, and change none of these.
 #ifndef RINGKV_C_H_
 #define RINGKV_C_H_
 
@@ -904,6 +904,35 @@ const char* ringkv_report_json(const ringkv_report_t* report);
 size_t ringkv_report_warning_count(const ringkv_report_t* report);
 const char* ringkv_report_warning(const ringkv_report_t* report, size_t index);
 void ringkv_report_free(ringkv_report_t* report);
+
+// ---- Flat results
+//
+// These functions are for the Python module, where each call of a C function is costly. They copy a whole
+// result into memory of the caller.
+
+typedef struct ringkv_flat_t {
+  ringkv_entry_t* entry;  // Only ringkv_flat_get sets these two, and the caller owns them.
+  ringkv_error_t* error;
+  uint64_t revision;
+  uint64_t expires_at_ms;
+  uint32_t unconfirmed;
+  uint32_t ends[4];  // Four strings follow each other in `bytes`, and end at these offsets.
+  char bytes[65536];
+} ringkv_flat_t;
+
+enum { RINGKV_FLAT_NO_VALUE = -1, RINGKV_FLAT_UNFIT = -2, RINGKV_FLAT_FAILED = -3 };
+
+// The strings are the value, the context, the key and the cursor. Returns the size of the value, or
+// RINGKV_FLAT_NO_VALUE. It returns RINGKV_FLAT_UNFIT if the entry has siblings, is a hash
+// or a set, or is too large. A NULL argument gives RINGKV_FLAT_FAILED.
+int ringkv_flat_entry(const ringkv_entry_t* entry, ringkv_flat_t* flat);
+// The strings are the context, the operation id, and the nodes that have acknowledged, each followed by a
+// NUL. Returns 0, RINGKV_FLAT_UNFIT or RINGKV_FLAT_FAILED.
+int ringkv_flat_receipt(const ringkv_receipt_t* receipt, ringkv_flat_t* flat);
+// Calls ringkv_get and ringkv_flat_entry. It hands out the entry only with RINGKV_FLAT_UNFIT, and the error
+// with RINGKV_FLAT_FAILED.
+int ringkv_flat_get(ringkv_store_t* store, const ringkv_request_options_t* options, const char* key,
+                    size_t key_size, ringkv_flat_t* flat);
 
 #ifdef __cplusplus
 }  // extern "C"

@@ -282,6 +282,28 @@ static void test_null_arguments_are_errors(ringkv_store_t* store) {
   ringkv_error_free(NULL);
 }
 
+static void test_a_flat_get_hands_out_only_what_does_not_fit(ringkv_store_t* store) {
+  static ringkv_flat_t flat;
+  static const char large[sizeof flat.bytes] = "large";
+  REQUIRE(ringkv_flat_get(store, NULL, BYTES("flat"), &flat) == RINGKV_FLAT_NO_VALUE);
+  OK(ringkv_put(store, NULL, BYTES("flat"), BYTES("a\0b"), NULL, &error));
+  REQUIRE(ringkv_flat_get(store, NULL, BYTES("flat"), &flat) == 3 && !flat.entry && !flat.error);
+  REQUIRE(memcmp(flat.bytes, "a\0b", 3) == 0 && memcmp(flat.bytes + flat.ends[1], "flat", 4) == 0);
+
+  OK(ringkv_put(store, NULL, BYTES("flat"), large, sizeof large, NULL, &error));
+  REQUIRE(ringkv_flat_get(store, NULL, BYTES("flat"), &flat) == RINGKV_FLAT_UNFIT);
+  REQUIRE(has_value(flat.entry, large, sizeof large));
+  ringkv_entry_free(flat.entry);
+  OK(ringkv_delete(store, NULL, BYTES("flat"), NULL, &error));
+
+  REQUIRE(ringkv_flat_get(NULL, NULL, BYTES("flat"), &flat) == RINGKV_FLAT_FAILED && !flat.entry);
+  REQUIRE(ringkv_error_code(flat.error) == RINGKV_INVALID_ARGUMENT);
+  ringkv_error_free(flat.error);
+  REQUIRE(ringkv_flat_get(store, NULL, BYTES("flat"), NULL) == RINGKV_FLAT_FAILED);
+  REQUIRE(ringkv_flat_entry(NULL, &flat) == RINGKV_FLAT_FAILED);
+  REQUIRE(ringkv_flat_receipt(NULL, &flat) == RINGKV_FLAT_FAILED);
+}
+
 static void test_a_failed_setter_fails_the_call(ringkv_store_t* store) {
   ringkv_request_options_t* options = ringkv_request_options_create();
   REQUIRE(ringkv_request_options_set_ttl(options, UINT64_MAX) == RINGKV_INVALID_ARGUMENT);
@@ -363,6 +385,7 @@ static void test_calls(ringkv_store_t* store) {
   test_waits(store);
   test_null_arguments_are_errors(store);
   test_a_failed_setter_fails_the_call(store);
+  test_a_flat_get_hands_out_only_what_does_not_fit(store);
 }
 
 // ---- Ordered buckets and watches
