@@ -1,6 +1,7 @@
 """Checks Python arguments and converts them for the C API. ctypes alone would truncate integers and strings."""
 from __future__ import annotations
 
+import functools
 import operator
 import os
 from collections.abc import Iterable, Sequence
@@ -8,6 +9,7 @@ from ctypes import c_char_p, c_double, c_int, c_size_t, c_uint32
 from datetime import timedelta
 from typing import Any, Literal, Union, get_args
 
+from ._errors import Code
 from ._library import SIGNATURES, Handle, lib
 
 Bytes = Union[bytes, bytearray, memoryview]
@@ -121,6 +123,27 @@ def option_of(name: str, value: object, c_type: type, annotation: str = "") -> o
 def options_of(kind: str, **values: object) -> Handle:
     """Returns a ringkv_KIND_t with these values. None keeps the library's default."""
     return set_options(Handle.create(kind), **values)
+
+
+@functools.lru_cache(maxsize=256, typed=True)
+def _cached_request_options(names: str, *values: object) -> Handle:
+    options = options_of("request_options", **dict(zip(names.split(), values)))
+    # Every setter repeats an earlier failure. Options that have run out of memory must not stay in the cache.
+    if lib.ringkv_request_options_set_keys_only(options, False) == Code.INTERNAL:
+        raise MemoryError
+    return options
+
+
+def shared_options(names: str, *values: object) -> Handle:
+    """Returns request options that other calls use too, so nobody may change or cancel them.
+
+    `names` has a word for each value. Keywords would make the look-up slower.
+    """
+    try:
+        return _cached_request_options(names, *values)
+    except TypeError:  # A value may have no hash. If its type is wrong, the next line says so.
+        pass
+    return _cached_request_options.__wrapped__(names, *values)
 
 
 def set_options(options: Handle, **values: object) -> Handle:

@@ -6,12 +6,15 @@ import json
 from collections.abc import Callable, ItemsView, Iterable, Iterator, MutableMapping, ValuesView
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
-from ._arguments import Duration
+from ._arguments import Duration, shared_options
 from ._atomic import Get
-from ._errors import Error, FailedError, UnknownOutcomeError
+from ._errors import FailedError, UnknownOutcomeError
+from ._gets import exists, get_value
+from ._key_change import change_key
+from ._library import call, lib
 from ._operations import Operation
-from ._results import GetResult, ScanEntry
-from ._transact import Transaction
+from ._results import GetResult, key_and_value_of
+from ._scans import ScanRequest
 
 if TYPE_CHECKING:
     from ._store import Store
@@ -21,16 +24,18 @@ T = TypeVar("T")
 _MISSING: Final[Any] = object()
 _BATCH_KEYS = 1000
 _BATCH_BYTES = 16 << 20
+_ENCODER = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
+_DECODER = json.JSONDecoder()
 
 
 def _key_of(key: object) -> bytes:
     if not isinstance(key, str):
         raise TypeError(f"a key must be str, not {type(key).__name__}")
-    return key.encode(errors="surrogateescape")  # Other clients may have written any bytes.
+    return key.encode("utf-8", "surrogateescape")  # Other clients may have written any bytes.
 
 
-def _name_of(entry: ScanEntry) -> str:
-    return entry.key.decode(errors="surrogateescape")
+def _name_of(key: bytes) -> str:
+    return key.decode("utf-8", "surrogateescape")
 
 
 def _check_names(value: object) -> None:
@@ -41,21 +46,30 @@ def _check_names(value: object) -> None:
                 raise TypeError(f"JSON holds only str keys, not {type(name).__name__}")
     if isinstance(value, (dict, list, tuple)):
         for item in value.values() if isinstance(value, dict) else value:
-            _check_names(item)
+            if isinstance(item, (dict, list, tuple)):
+                _check_names(item)
 
 
 def _json_of(value: object) -> bytes:
     try:
-        text = json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":"))
+        text = _ENCODER.encode(value)
         _check_names(value)
     except RecursionError:
         raise ValueError("the value is nested too deeply") from None
     return text.encode()
 
 
-def _value_of(key: str, found: GetResult | ScanEntry) -> Any:
+def _value_of(key: str, stored: bytes | None) -> Any:
+    """json.loads looks for other encodings and for white space, which takes as long as parsing a small value."""
     try:
-        return json.loads(found.value or b"")
+        text = (stored or b"").decode()
+        value, end = _DECODER.raw_decode(text)
+        if end == len(text):
+            return value
+    except ValueError:
+        pass
+    try:
+        return json.loads(stored or b"")
     except ValueError as error:
         raise ValueError(f"the value of {key!r} is not JSON: {error}") from None
 
@@ -103,12 +117,13 @@ class Dict(MutableMapping[str, Any]):
         self.store = store
         self.bucket = bucket
         self._timeout = timeout
+        self._options = shared_options("bucket timeout", bucket, timeout)
         self._owns_store = owns_store
 
     def __getitem__(self, key: str) -> Any:
-        if not _key_of(key) or not (found := self.store.get(_key_of(key), bucket=self.bucket, timeout=self._timeout)):
+        if not (name := _key_of(key)) or (stored := get_value(self.store._handle, self._options, name)) is None:
             raise KeyError(key)
-        return _value_of(key, found)
+        return _value_of(key, stored)
 
     def __setitem__(self, key: str, value: Any) -> None:
         self.set(key, value)
@@ -118,10 +133,10 @@ class Dict(MutableMapping[str, Any]):
 
     def __contains__(self, key: object) -> bool:
         is_key = isinstance(key, str) and key != ""
-        return is_key and self.store.exists(_key_of(key), bucket=self.bucket, timeout=self._timeout)
+        return is_key and exists(self.store._handle, self._options, _key_of(key))
 
     def __iter__(self) -> Iterator[str]:
-        return map(_name_of, self._scan(keys_only=True))
+        return (_name_of(key) for key, _ in self._scan(keys_only=True))
 
     def __len__(self) -> int:
         return self.store.count(bucket=self.bucket, timeout=self._timeout)
@@ -140,25 +155,25 @@ class Dict(MutableMapping[str, Any]):
 
     def set(self, key: str, value: Any, ttl: Duration | None = None) -> None:
         """Like db[key] = value, but the key expires after `ttl`, which is a number of seconds or a timedelta."""
-        self.store.put(_key_of(key), _json_of(value), bucket=self.bucket, ttl=ttl, timeout=self._timeout)
+        name, text = _key_of(key), _json_of(value)
+        options = shared_options("bucket ttl timeout", self.bucket, ttl, self._timeout)
+        call(lib.ringkv_put, self.store._handle, options, name, len(name), text, len(text), None)
 
     def setdefault(self, key: str, default: Any = None) -> Any:
         name, text = _key_of(key), _json_of(default)
 
-        def put_if_missing(transaction: Transaction) -> Any:
-            if found := transaction.get(name):
-                return _value_of(key, found)
-            transaction.put(name, text)
-            return default
+        def put_if_missing(found: GetResult) -> tuple[Operation | None, Any]:
+            return (None, _value_of(key, found.value)) if found else (Operation.set(text), default)
 
-        return self._transact(put_if_missing)
+        return self._change(name, put_if_missing)
 
     def pop(self, key: str, default: Any = _MISSING) -> Any:
-        return self._take(key, default, lambda found: _value_of(key, found))
+        return self._take(key, default, lambda found: _value_of(key, found.value))
 
     def popitem(self) -> tuple[str, Any]:
         gone = object()
-        for key in map(_name_of, self._scan(keys_only=True, page_size=16)):
+        for name, _ in self._scan(keys_only=True, page_size=16):
+            key = _name_of(name)
             if (value := self.pop(key, gone)) is not gone:
                 return key, value
         raise KeyError("popitem(): the dict is empty")
@@ -172,19 +187,17 @@ class Dict(MutableMapping[str, Any]):
         """
         name, text = _key_of(key), None if default is _MISSING else _json_of(default)
 
-        def replace(transaction: Transaction) -> Any:
-            found = transaction.get(name)
+        def replace(found: GetResult) -> tuple[Operation, Any]:
             if not found and text is None:
                 raise KeyError(key)
-            given = _value_of(key, found) if found else json.loads(text or b"")
+            given = _value_of(key, found.value if found else text)
             value = function(given)
             if value is None and isinstance(given, (dict, list)):
                 raise TypeError(f"the function returned None for the {type(given).__name__} of key {key!r}; return the "
                                 "new value, or assign db[key] = None to store None")
-            transaction.update(name, [Operation.set(_json_of(value), keep_ttl=bool(found))])
-            return value
+            return Operation.set(_json_of(value), keep_ttl=bool(found)), value
 
-        return self._transact(replace)
+        return self._change(name, replace)
 
     def update(self, other: Any = (), /, **named: Any) -> None:
         """Takes the arguments of dict.update, and writes in batches. After an error, some keys may be written."""
@@ -193,13 +206,12 @@ class Dict(MutableMapping[str, Any]):
         given: Iterable[Any] = ((key, other[key]) for key in other.keys()) if hasattr(other, "keys") else other
         pairs = ((_key_of(key), _json_of(value)) for key, value in itertools.chain(given, named.items()))
         for batch in _batches_of(pairs, lambda pair: len(pair[0]) + len(pair[1])):
-            results = self.store.put_many(batch, bucket=self.bucket, timeout=self._timeout)
-            if errors := [result for result in results if isinstance(result, Error)]:
+            if errors := self.store._put_all(batch, self._options):
                 raise next((error for error in errors if isinstance(error, UnknownOutcomeError)), errors[0])
 
     def clear(self) -> None:
         """Deletes the keys in batches. After an error, some keys may be gone."""
-        for batch in _batches_of((entry.key for entry in self._scan(keys_only=True)), len):
+        for batch in _batches_of((key for key, _ in self._scan(keys_only=True)), len):
             self.store._delete_many(batch, bucket=self.bucket, timeout=self._timeout)
 
     def close(self) -> None:
@@ -213,33 +225,30 @@ class Dict(MutableMapping[str, Any]):
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    def _scan(self, *, keys_only: bool = False, page_size: int | None = None) -> Iterator[ScanEntry]:
-        return self.store.scan(bucket=self.bucket, keys_only=keys_only, page_size=page_size, timeout=self._timeout)
+    def _scan(self, *, keys_only: bool = False, page_size: int | None = None) -> Iterator[tuple[bytes, bytes | None]]:
+        request = ScanRequest(b"", bucket=self.bucket, keys_only=keys_only, page_size=page_size, timeout=self._timeout)
+        return self.store._entries_of(request.begin(self.store._handle, request.options()), key_and_value_of)
 
-    def _transact(self, function: Callable[[Transaction], Any]) -> Any:
-        return self.store.transact(function, bucket=self.bucket, timeout=self._timeout)
+    def _change(self, name: bytes, decide: Callable[[GetResult], tuple[Operation | None, Any]]) -> Any:
+        return change_key(self.store, self.bucket, name, decide, self._timeout)
 
     def _take(self, key: str, default: Any, result_of: Callable[[GetResult], Any]) -> Any:
-        name = _key_of(key)
+        def take(found: GetResult) -> tuple[Operation | None, Any]:
+            return (Operation.delete(), result_of(found)) if found else (None, _MISSING)
 
-        def take(transaction: Transaction) -> Any:
-            if name and (found := transaction.get(name)):
-                transaction.delete(name)
-                return result_of(found)
-            if default is _MISSING:
-                raise KeyError(key)
-            return default
-
-        return self._transact(take)
+        taken = self._change(name, take) if (name := _key_of(key)) else _MISSING
+        if taken is _MISSING and default is _MISSING:
+            raise KeyError(key)
+        return default if taken is _MISSING else taken
 
 
 class _Items(ItemsView[str, Any]):
     _mapping: Dict
 
     def __iter__(self) -> Iterator[tuple[str, Any]]:
-        for entry in self._mapping._scan():
-            key = _name_of(entry)
-            yield key, _value_of(key, entry)
+        for name, stored in self._mapping._scan():
+            key = _name_of(name)
+            yield key, _value_of(key, stored)
 
 
 class _Values(ValuesView[Any]):

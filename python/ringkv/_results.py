@@ -9,10 +9,12 @@ from datetime import datetime, timedelta, timezone
 from typing import Literal, TypeVar, get_args
 
 from ._errors import Code, Error, SiblingsError
+from ._flat import HEAD, NO_VALUE, Flat, borrow, give_back
 from ._library import Handle, exception_of, lib, text_of
 
 T = TypeVar("T")
 ValueType = Literal["string", "hash", "set"]  # in the order of their constants in ringkv/c.h
+_NO_MEMBERS: frozenset[bytes] = frozenset()
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _LATEST_MS = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // timedelta(milliseconds=1)
 
@@ -136,10 +138,14 @@ def _copy(accessor: Callable[..., int], *arguments: object) -> bytes:
     return ctypes.string_at(accessor(*arguments, ctypes.byref(size)), size.value)
 
 
-def _expiry_of(entry: Handle | int) -> datetime | None:
+def _time_of(milliseconds: int) -> datetime:
     # An earlier release may have stored an expiry beyond the year 9999, which a datetime cannot hold.
-    milliseconds = min(lib.ringkv_entry_expires_at_ms(entry), _LATEST_MS)
-    return _EPOCH + timedelta(milliseconds=milliseconds) if milliseconds else None
+    return _EPOCH + timedelta(milliseconds=min(milliseconds, _LATEST_MS))
+
+
+def _expiry_of(entry: Handle | int) -> datetime | None:
+    milliseconds = lib.ringkv_entry_expires_at_ms(entry)
+    return _time_of(milliseconds) if milliseconds else None
 
 
 def values_of(entry: Handle | int) -> list[bytes]:
@@ -158,7 +164,46 @@ def _contents_of(entry: Handle | int) -> tuple[ValueType, dict[bytes, bytes], fr
     return kind, fields, frozenset()
 
 
+def flat_get_result_of(flat: Flat, outcome: int) -> GetResult:
+    _, _, revision, expiry, unconfirmed, value_end, context_end, _, _ = HEAD.unpack_from(flat.memory)
+    return GetResult([] if outcome == NO_VALUE else [flat.bytes[:value_end]], flat.bytes[value_end:context_end],
+                     _time_of(expiry) if expiry else None, unconfirmed != 0, "string", {}, _NO_MEMBERS, revision)
+
+
+def _flat_scan_entry_of(flat: Flat, outcome: int) -> ScanEntry:
+    _, _, revision, expiry, _, value_end, context_end, key_end, cursor_end = HEAD.unpack_from(flat.memory)
+    return ScanEntry(flat.bytes[context_end:key_end], [] if outcome == NO_VALUE else [flat.bytes[:value_end]],
+                     _time_of(expiry) if expiry else None, "string", {}, _NO_MEMBERS,
+                     flat.bytes[value_end:context_end], revision, text_of(flat.bytes[key_end:cursor_end]))
+
+
+def _flat_key_and_value_of(flat: Flat, outcome: int) -> tuple[bytes, bytes | None]:
+    _, _, _, _, _, value_end, context_end, key_end, _ = HEAD.unpack_from(flat.memory)
+    return flat.bytes[context_end:key_end], None if outcome == NO_VALUE else flat.bytes[:value_end]
+
+
+def _flat_receipt_of(flat: Flat, _: int) -> Receipt:
+    _, _, revision, _, _, context_end, id_end, acks_end, _ = HEAD.unpack_from(flat.memory)
+    return Receipt(flat.bytes[:context_end], text_of(flat.bytes[context_end:id_end]),
+                   text_of(flat.bytes[id_end:acks_end]).split("\0")[:-1], revision)
+
+
+def _in_one_call(flatten: Callable[..., int], handle: Handle | int, convert: Callable[[Flat, int], T]) -> T | None:
+    """Returns None if the handle must be read through its accessors."""
+    flat = borrow()
+    outcome = flatten(handle, flat.address)
+    result = convert(flat, outcome) if outcome >= NO_VALUE else None
+    give_back(flat)
+    return result
+
+
 def get_result_of(entry: Handle | int) -> GetResult:
+    if (result := _in_one_call(lib.ringkv_flat_entry, entry, flat_get_result_of)) is not None:
+        return result
+    return unfit_get_result_of(entry)
+
+
+def unfit_get_result_of(entry: Handle | int) -> GetResult:
     return GetResult(values_of(entry), _copy(lib.ringkv_entry_context, entry), _expiry_of(entry),
                      bool(lib.ringkv_entry_unconfirmed(entry)), *_contents_of(entry), lib.ringkv_entry_revision(entry))
 
@@ -172,12 +217,20 @@ def entry_key_of(entry: Handle | int) -> bytes:
 
 
 def scan_entry_of(entry: Handle | int) -> ScanEntry:
-    return ScanEntry(entry_key_of(entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
-                     _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry),
-                     text_of(lib.ringkv_entry_cursor(entry)))
+    return _in_one_call(lib.ringkv_flat_entry, entry, _flat_scan_entry_of) or ScanEntry(
+        entry_key_of(entry), values_of(entry), _expiry_of(entry), *_contents_of(entry),
+        _copy(lib.ringkv_entry_context, entry), lib.ringkv_entry_revision(entry),
+        text_of(lib.ringkv_entry_cursor(entry)))
+
+
+def key_and_value_of(entry: Handle | int) -> tuple[bytes, bytes | None]:
+    pair = _in_one_call(lib.ringkv_flat_entry, entry, _flat_key_and_value_of)
+    return pair or (entry_key_of(entry), unfit_get_result_of(entry).value)
 
 
 def receipt_of(receipt: Handle | int) -> Receipt:
+    if result := _in_one_call(lib.ringkv_flat_receipt, receipt, _flat_receipt_of):
+        return result
     acks = [text_of(lib.ringkv_receipt_ack_node(receipt, index))
             for index in range(lib.ringkv_receipt_ack_count(receipt))]
     return Receipt(_copy(lib.ringkv_receipt_context, receipt), text_of(lib.ringkv_receipt_operation_id(receipt)), acks,

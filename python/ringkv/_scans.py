@@ -3,12 +3,15 @@ from __future__ import annotations
 
 import ctypes
 import dataclasses
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeVar
 
 from ._arguments import Duration, Scope, key_of, options_of
 from ._indexes import IndexValue, index_value_of, list_of
-from ._library import Handle, call, call_for, lib
+from ._library import Handle, call, call_for, exception_of, lib
 from ._results import ScanEntry, scan_entry_of
+
+T = TypeVar("T")
 
 
 def bound_of(name: str, bound: IndexValue | None, index: str | None) -> bytes:
@@ -22,17 +25,17 @@ class ScanRequest:
     """The arguments of Store.scan. An empty bound is no bound."""
 
     prefix: bytes
-    start: bytes
-    until: bytes
-    reverse: bool
-    bucket: str | None
-    scope: Scope | None
-    keys_only: bool
-    page_size: int | None
-    timeout: Duration | None
-    index: str | None
-    equal: Sequence[IndexValue]
-    after: str | None
+    start: bytes = b""
+    until: bytes = b""
+    reverse: bool = False
+    bucket: str | None = None
+    scope: Scope | None = None
+    keys_only: bool = False
+    page_size: int | None = None
+    timeout: Duration | None = None
+    index: str | None = None
+    equal: Sequence[IndexValue] = ()
+    after: str | None = None
 
     def check(self, follow: bool, wait: Duration | None) -> None:
         if follow and self.reverse:
@@ -60,10 +63,18 @@ class ScanRequest:
         return call_for("scan", lib.ringkv_scan, store, options, self.prefix, len(self.prefix))
 
 
+def entries_in(scan: Handle, convert: Callable[[int], T]) -> Iterator[T]:
+    entry, error = ctypes.c_void_p(), Handle("error")
+    arguments = scan.value, ctypes.addressof(entry), ctypes.addressof(error)
+    while not lib.ringkv_scan_next(*arguments):
+        if entry.value is None:
+            return
+        yield convert(entry.value)
+    raise exception_of(error)
+
+
 def next_entry_of(scan: Handle) -> ScanEntry | None:
-    entry = ctypes.c_void_p()
-    call(lib.ringkv_scan_next, scan, ctypes.byref(entry))
-    return None if entry.value is None else scan_entry_of(entry.value)
+    return next(entries_in(scan, scan_entry_of), None)
 
 
 def count_keys(store: Handle, options: Handle, prefix: bytes) -> int:

@@ -7,23 +7,24 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
 from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, arrays_of,
-                         bytes_of, key_of, options_of, signed_of, string_of)
+                         bytes_of, key_of, options_of, shared_options, signed_of, string_of)
 from ._atomic import Entry, atomic_of, atomic_results_of
 from ._backups import Backup, Restore, create_backup, restore_backup
 from ._dict import Dict
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
+from ._gets import exists, get
 from ._indexes import IndexValue, add_indexes
 from ._interruptible import wait_for
-from ._library import Handle, call, call_for, lib, text_of
+from ._library import Handle, call, call_for, exception_of, lib, text_of
 from ._lifetime import Lifetime
 from ._lock import Lock
 from ._mirror import Mirror
 from ._modify import Modifier, modify
 from ._operations import Operation, operations_of
 from ._results import (GetResult, Receipt, ScanEntry, UpdateResult, WatchResult, get_result_of, receipt_of, results_of,
-                       update_result_of)
-from ._scans import ScanRequest, bound_of, count_keys, next_entry_of
+                       scan_entry_of, update_result_of)
+from ._scans import ScanRequest, bound_of, count_keys, entries_in
 from ._sites import Site, list_sites
 from ._tokens import NewToken, create_join_token, create_token, revoke_token
 from ._transact import Transaction, transact
@@ -123,17 +124,15 @@ class Store(Addresses):
         exist. A key of another type raises FailedError with Reason.WRONG_TYPE.
         """
         key = key_of(key)
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout, entries=entries)
-        return get_result_of(call_for("entry", lib.ringkv_get, self._handle, options, key, len(key)))
+        if entries is None:
+            return get(self._handle, shared_options("bucket r scope timeout", bucket, r, scope, timeout), key)
+        return get(self._handle, _request(bucket=bucket, r=r, scope=scope, timeout=timeout, entries=entries), key)
 
     def exists(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
                timeout: Duration | None = None) -> bool:
         """Tells whether a key exists, without fetching its values."""
         key = key_of(key)
-        options = _request(bucket=bucket, r=r, scope=scope, timeout=timeout)
-        found = ctypes.c_int()
-        call(lib.ringkv_exists, self._handle, options, key, len(key), ctypes.byref(found))
-        return bool(found.value)
+        return exists(self._handle, shared_options("bucket r scope timeout", bucket, r, scope, timeout), key)
 
     def put(self, key: Key, value: Bytes, *, bucket: str | None = None, context: bytes | None = None,
             read_first: bool = False, w: int | None = None, durability: Durability | None = None, primary: bool = False,
@@ -146,9 +145,13 @@ class Store(Addresses):
         stands for the revision that was read.
         """
         key, value = key_of(key), bytes_of("a value", value)
-        options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
-                           primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision, scope=scope,
-                           timeout=timeout)
+        if context is None and operation_id is None and if_revision is None:
+            options = shared_options("bucket read_first w durability primary ttl scope timeout",
+                                     bucket, read_first, w, durability, primary, ttl, scope, timeout)
+        else:
+            options = _request(bucket=bucket, context=context, read_first=read_first, w=w, durability=durability,
+                               primary=primary, ttl=ttl, operation_id=operation_id, if_revision=if_revision,
+                               scope=scope, timeout=timeout)
         return receipt_of(call_for("receipt", lib.ringkv_put, self._handle, options, key, len(key), value, len(value)))
 
     def delete(self, key: Key, *, bucket: str | None = None, context: bytes | None = None, w: int | None = None,
@@ -298,7 +301,7 @@ class Store(Addresses):
         request.check(follow, wait)
         if follow:
             return RangeFeed(self, self._handle, request, wait)
-        return self._entries_of(request.begin(self._handle, request.options()))
+        return self._entries_of(request.begin(self._handle, request.options()), scan_entry_of)
 
     def count(self, prefix: Key = b"", *, bucket: str | None = None, scope: Scope | None = None,
               timeout: Duration | None = None) -> int:
@@ -473,13 +476,18 @@ class Store(Addresses):
     def __reduce__(self) -> NoReturn:
         raise TypeError("a ringkv.Store cannot be copied or pickled; call ringkv.connect in the other process")
 
+    def _put_all(self, items: Iterable[PutItem], options: Handle) -> list[Error]:
+        """Like put_many, but it returns only the errors."""
+        results = call_for("results", lib.ringkv_put_many, self._handle, options, _batch_of(items))
+        errors = (lib.ringkv_results_error(results, index) for index in range(lib.ringkv_results_count(results)))
+        return [exception_of(error) for error in errors if error]
+
     def _delete_many(self, keys: Sequence[bytes], *, bucket: str, timeout: Duration | None) -> None:
         call(lib.ringkv_delete_many, self._handle, _request(bucket=bucket, timeout=timeout), *arrays_of(keys))
 
-    def _entries_of(self, scan: Handle) -> Iterator[ScanEntry]:
+    def _entries_of(self, scan: Handle, convert: Callable[[int], T]) -> Iterator[T]:
         """As a method, this generator keeps the store alive."""
-        while (entry := next_entry_of(scan)) is not None:
-            yield entry
+        yield from entries_in(scan, convert)
 
     def _wait(self, function: Callable[..., int], **values: object) -> None:
         options = options_of("wait_options", **values)

@@ -263,6 +263,12 @@ class Header(unittest.TestCase):
             declared = re.findall(rf"RINGKV_{prefix}_(?!NONE)(\w+) = (\d+)", self.text)
             self.assertEqual([(constant.name, str(constant.value)) for constant in constants], declared)
 
+    def test_a_flat_result_is_that_of_the_header(self):
+        flat = ringkv._flat
+        self.assertIn(f"char bytes[{flat.BYTES_MAX}];", self.text)
+        for name in ("NO_VALUE", "UNFIT", "FAILED"):
+            self.assertIn(f"RINGKV_FLAT_{name} = {getattr(flat, name)}", self.text)
+
     def test_the_signatures_are_those_of_the_header(self):
         scalars = {"void": None, "int": ctypes.c_int, "ringkv_code_t": ctypes.c_int, "double": ctypes.c_double,
                    "size_t": ctypes.c_size_t, "uint32_t": ctypes.c_uint32, "uint64_t": ctypes.c_uint64,

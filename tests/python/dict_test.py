@@ -9,7 +9,7 @@ import unittest
 from collections.abc import MutableMapping
 from concurrent.futures import ThreadPoolExecutor
 
-from support import ROOT, WAIT_S, TestCase, code_blocks, kvctl, ringkv, wait_until
+from support import ROOT, WAIT_S, Relay, TestCase, code_blocks, free_ports, kvctl, ringkv, wait_until
 
 
 class DictCase(TestCase):
@@ -104,6 +104,15 @@ class Mapping(DictCase):
         except ringkv.FailedError:
             return None
 
+    def test_it_reads_every_form_of_json_and_nothing_else(self):
+        db = self.open_dict()
+        for stored in (b' [1] \n', "[1]".encode("utf-16"), "[1]".encode("utf-8-sig"), b"[1" + b" " * 100_000 + b"]"):
+            db.store.put("k", stored, bucket="dict")
+            self.assertEqual((db["k"], dict(db.items())), ([1], {"k": [1]}))
+        for stored in (b"", b"[1]x", b"1\0\0"):
+            db.store.put("k", stored, bucket="dict")
+            self.assertRaisesRegex(ValueError, "is not JSON", db.get, "k")
+
     def test_what_others_have_written_is_named_and_can_be_deleted(self):
         db = self.open_dict()
         db.store.put(b"\xff", b"not json", bucket="dict")
@@ -124,6 +133,17 @@ class Modify(DictCase):
         self.assertRaisesRegex(TypeError, "returned None", db.modify, "k", lambda items: items.append(2))
         self.assertEqual(db["k"], [1])
         self.assertEqual(db.modify("none", lambda value: [value], default=None), [None])
+
+    def test_a_change_is_one_read_and_one_write(self):
+        db = self.open_dict()
+        db["k"] = 1
+
+        def counts():
+            stats = json.loads(kvctl("--data", self.folder / "data", "--json", "stats").stdout)
+            return stats["get.count"], stats["put.count"], stats["atomic.attempts"]
+        gets, puts, atomic_writes = counts()
+        self.assertEqual((db.modify("k", lambda number: number + 1), db.setdefault("new", 3), db.pop("k")), (2, 3, 2))
+        self.assertEqual(counts(), (gets + 3, puts + 3, atomic_writes))
 
     def test_none_replaces_no_dict_or_list(self):
         db = self.open_dict()
@@ -184,6 +204,23 @@ class Modify(DictCase):
             return number + 1
         self.assertRaises(ringkv.UnknownOutcomeError, db.modify, "k", lose_the_answers, default=0)
         self.assertEqual((calls, peer.as_dict("b")["k"]), ([0], 1))
+
+    def test_a_restarted_node_confirms_a_change_whose_answer_was_lost(self):
+        address = f"127.0.0.1:{free_ports(1)[0]}"
+        peer = self.open_peer(client_address=address)
+        peer.create_bucket("b", conflict="consistent")
+        relay = self.resources.enter_context(Relay(address))
+        client = self.resources.enter_context(ringkv.connect(relay.address, route=False))
+
+        def restart_instead_of_answering():
+            if "k" in peer.as_dict("b"):
+                relay.before_reply = lambda: None
+                peer.close()
+                self.open_peer(client_address=address)
+                relay.hang_up()
+        relay.before_reply = restart_instead_of_answering
+        db = client.as_dict("b", timeout=WAIT_S)
+        self.assertEqual((db.modify("k", lambda number: number + 1, default=0), db["k"]), (1, 1))
 
 
 class Opening(DictCase):

@@ -93,6 +93,12 @@ class Relay:
             with each, contextlib.suppress(OSError):
                 each.shutdown(socket.SHUT_RDWR)
 
+    def hang_up(self):
+        """Ends the present connections. New ones are carried as before."""
+        for each in self._sockets[1:]:
+            with contextlib.suppress(OSError):
+                each.shutdown(socket.SHUT_RDWR)
+
     def _accept(self):
         with contextlib.suppress(OSError):
             while True:

@@ -5,10 +5,10 @@ import asyncio
 import secrets
 import time
 
+from .._attempts import invalid
 from .._errors import Code, ConditionFailedError, Error, FailedError, UnknownOutcomeError
 from .._library import text_of
 from .._results import GetResult
-from ._attempts import invalid
 from ._requests import Requests
 
 LATE = "the lease was not renewed in time, because the cluster did not answer or the event loop was blocked"

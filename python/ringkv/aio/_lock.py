@@ -10,9 +10,9 @@ import socket
 from typing import Any
 
 from .._arguments import Duration, string_of
+from .._attempts import invalid, seconds_of, timeout_of
 from .._errors import Code, Error, FailedError, Reason
 from .._lock import LockLostError
-from ._attempts import invalid, seconds_of, timeout_of
 from ._lease import LATE, Lease, now
 from ._queue import closed_error
 from ._requests import Requests

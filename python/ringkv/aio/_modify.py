@@ -9,11 +9,12 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any, Union
 
 from .._arguments import Bytes, Duration
+from .._attempts import invalid
 from .._errors import ConditionFailedError
 from .._library import lib
 from .._modify import DELETE, KEEP, Action, new_value_of
 from .._results import Receipt, get_result_of
-from ._attempts import Attempts, invalid, resolved
+from ._attempts import Attempts, resolved
 from ._requests import Requests
 
 Modifier = Callable[[list[bytes]], Union[Bytes, Action, Awaitable[Union[Bytes, Action]]]]

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 from .. import _backups, _opening
 from .._arguments import (Bytes, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, entry_names_of, key_of,
                           options_of, signed_of)
+from .._attempts import timeout_of
 from .._backups import Backup, Restore
 from .._errors import Error
 from .._indexes import IndexValue
@@ -17,7 +18,7 @@ from .._library import Handle, call, lib
 from .._results import GetResult, Receipt, ScanEntry
 from .._scans import ScanRequest, bound_of, count_keys
 from .._store import Addresses, PutItem, Store as BlockingStore, _request, keys_of, put_items_of
-from ._attempts import Attempts, timeout_of
+from ._attempts import Attempts
 from ._batch import run_batch
 from ._feeds import Feed, RangeFeed, walk
 from ._lock import Lock, StoreLocks

@@ -7,12 +7,13 @@ from typing import Any, Optional, TypeVar
 
 from .._arguments import Key, key_of, milliseconds_of
 from .._atomic import Check, Delete, Entry, Put, Update, add_entry
+from .._attempts import TRANSIENT, invalid
 from .._errors import Code, ConditionFailedError, FailedError, Reason, UnknownOutcomeError
 from .._library import Handle
 from .._operations import Operation
 from .._results import GetResult
 from .._transact import ENDED, Change, Changes
-from ._attempts import TRANSIENT, Attempts, invalid, resolved
+from ._attempts import Attempts, resolved
 from ._requests import Requests
 
 T = TypeVar("T")
