@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// A batch is a set of concurrent requests. The route /v1/batch takes no operation ids, so its writes could not be
-// repeated after a lost answer.
+// A batch of puts is a set of concurrent requests. The route /v1/batch takes no operation ids, so its writes could not
+// be repeated after a lost answer. A batch of gets tries that route first.
 const batchRequestsMax = 32
 
 // A Result is what one key of a batch has got. Check each Err.
@@ -27,7 +27,25 @@ type Item struct {
 func (s *Store) GetMany(ctx context.Context, keys []string, opts ...Option) []Result[Entry] {
 	ctx, cancel := s.withDeadline(ctx)
 	defer cancel()
-	return runBatch(keys, func(key string) (Entry, error) { return s.Get(ctx, key, opts...) })
+	gets := make([]batchGet, len(keys))
+	for i, key := range keys {
+		gets[i].key = key
+	}
+	s.getInParts(ctx, gets, opts)
+	results := make([]Result[Entry], len(keys))
+	var left []int
+	for i, get := range gets {
+		if get.isDone {
+			results[i].Value = get.entry
+		} else {
+			left = append(left, i)
+		}
+	}
+	inParallel(len(left), batchRequestsMax, func(n int) {
+		i := left[n]
+		results[i].Value, results[i].Err = s.Get(ctx, keys[i], opts...)
+	})
+	return results
 }
 
 // PutMany writes different keys in the manner of GetMany. It is not atomic, so each put has its own outcome.
@@ -41,27 +59,30 @@ func (s *Store) PutMany(ctx context.Context, items []Item, opts ...Option) []Res
 		}
 		seen[item.Key] = true
 	}
-	return runBatch(items, func(item Item) (Receipt, error) {
+	results := make([]Result[Receipt], len(items))
+	inParallel(len(items), batchRequestsMax, func(i int) {
 		if err != nil {
-			return Receipt{}, err
+			results[i].Err = err
+			return
 		}
-		return s.Put(ctx, item.Key, item.Value, append(append(options{}, opts...), item.Options...)...)
+		all := append(append(options{}, opts...), items[i].Options...)
+		results[i].Value, results[i].Err = s.Put(ctx, items[i].Key, items[i].Value, all...)
 	})
+	return results
 }
 
-func runBatch[I, T any](items []I, call func(I) (T, error)) []Result[T] {
-	results := make([]Result[T], len(items))
+// inParallel calls work with each index below count, and returns when all calls have ended.
+func inParallel(count, workersMax int, work func(index int)) {
 	var taken atomic.Int64
 	var workers sync.WaitGroup
-	for n := 0; n < len(items) && n < batchRequestsMax; n++ {
+	for n := 0; n < count && n < workersMax; n++ {
 		workers.Add(1)
 		go func() {
 			defer workers.Done()
-			for i := taken.Add(1) - 1; i < int64(len(items)); i = taken.Add(1) - 1 {
-				results[i].Value, results[i].Err = call(items[i])
+			for i := taken.Add(1) - 1; i < int64(count); i = taken.Add(1) - 1 {
+				work(int(i))
 			}
 		}()
 	}
 	workers.Wait()
-	return results
 }

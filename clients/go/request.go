@@ -27,13 +27,14 @@ type request struct {
 	header       http.Header
 	body         []byte
 	result       any
+	hasOneTry    bool // The caller has another way to get the result.
 
 	wait    time.Duration // A long poll may be held for this long.
 	id      string
 	unknown bool // A try may have been applied. From then on, only a success settles the write.
 }
 
-// withJSON takes a document of maps, slices, strings and integers, whose encoding can't fail.
+// withJSON takes a document of structs, maps, slices, strings and integers, whose encoding can't fail.
 func (r *request) withJSON(document map[string]any) *request {
 	r.body, _ = json.Marshal(document)
 	r.header.Set("Content-Type", "application/json")

@@ -35,10 +35,10 @@ func (t *tries) run(ctx context.Context) answer {
 			break
 		}
 		// The first repetition goes to the node that knows most about the write.
-		if next := t.preferNext(); r.unknown == wasUnknown {
+		if next := t.store.preferNext(t.at); r.unknown == wasUnknown {
 			t.at = next
 		}
-		if !t.mayRetry(a) {
+		if r.hasOneTry || !t.mayRetry(a) {
 			return a
 		}
 		if !t.pause(ctx, a) {
@@ -58,10 +58,10 @@ func isAtFault(ctx context.Context, node *endpoint, due time.Time) bool {
 }
 
 // preferNext makes later calls begin behind the node that has failed, and returns that index.
-func (t *tries) preferNext() int32 {
-	t.store.endpoints[t.at].endSilence()
-	next := (t.at + 1) % int32(len(t.store.endpoints))
-	t.store.current.CompareAndSwap(t.at, next)
+func (s *Store) preferNext(failed int32) int32 {
+	s.endpoints[failed].endSilence()
+	next := (failed + 1) % int32(len(s.endpoints))
+	s.current.CompareAndSwap(failed, next)
 	return next
 }
 

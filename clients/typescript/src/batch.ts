@@ -1,5 +1,6 @@
-// A batch is a set of concurrent requests. The route /v1/batch takes no operation ids, so its writes could not be
-// repeated after a lost answer.
+// A batch of puts is a set of concurrent requests. The route /v1/batch takes no operation ids, so its writes could not
+// be repeated after a lost answer. A batch of gets tries that route first.
+import { type Get, getInParts } from "./batch-route";
 import type { Call } from "./call";
 import type { Cluster } from "./cluster";
 import { type Bytes, bytesOf } from "./encoding";
@@ -25,10 +26,12 @@ async function runBatch<I, T>(items: I[], send: (item: I) => Promise<T>): Promis
   return results;
 }
 
-export function getMany(
+export async function getMany(
   cluster: Cluster, call: Call, keys: readonly Bytes[], options: GetOptions,
 ): Promise<(Entry | RingkvError)[]> {
-  return runBatch(keys.map((key) => bytesOf("key", key)), (key) => get(cluster, call, key, options));
+  const gets: Get[] = keys.map((key) => ({ key: bytesOf("key", key) }));
+  await getInParts(cluster, call, gets, options);
+  return runBatch(gets, async ({ key, entry }) => entry ?? get(cluster, call, key, options));
 }
 
 /** Checks all items first, so that nothing was written if it throws. */

@@ -49,10 +49,6 @@ class Tries {
     return this.cluster.endpoints[this.#index]!;
   }
 
-  get #nextIndex(): number {
-    return (this.#index + 1) % this.cluster.endpoints.length;
-  }
-
   async send<T>(settings: Try): Promise<Success<T> | Failure> {
     if (this.request.unqueued) return this.#exchange(settings);
     const { origin, slots } = this.endpoint;
@@ -90,7 +86,7 @@ class Tries {
     const hasFailed = isTransient(answer.error);
     if (hasFailed && call.interruption && !endpoint.noteSilence(due)) return answer;
     endpoint.silentSince = undefined;
-    if (hasFailed && cluster.preferred === this.#index) cluster.preferred = this.#nextIndex;
+    if (hasFailed) cluster.preferNext(this.#index);
     return answer;
   }
 
@@ -106,7 +102,7 @@ class Tries {
     // A try without enough time would turn a definite failure into an unknown outcome.
     if (this.call.left - pause < Math.min(RETRY_MS_MIN, this.call.timeout / 2)) return false;
     await this.call.sleep(pause);
-    if (!stay) this.#index = this.#nextIndex;
+    if (!stay) this.#index = (this.#index + 1) % urls;
     return this.call.left > 0 && !this.call.interruption;
   }
 
@@ -126,6 +122,11 @@ export class Cluster {
 
   constructor(readonly endpoints: readonly Endpoint[]) {}
 
+  /** Makes later requests begin behind the URL that has failed, unless they have left it already. */
+  preferNext(failed: number): void {
+    if (this.preferred === failed) this.preferred = (failed + 1) % this.endpoints.length;
+  }
+
   /** Sends a request that changes nothing. The `wait` of a long poll doesn't count towards the timeout. */
   async read<T>(call: Call, request: Request, wait?: number): Promise<Success<T>> {
     checkMayBegin(call);
@@ -136,6 +137,13 @@ export class Cluster {
       await tries.advanceOrThrow(answer);
       wait &&= WAIT_MS_MIN; // The first try may have used up the caller's wait.
     }
+  }
+
+  /** Makes one try of a read at the preferred URL. Returns undefined after any failure. */
+  async readOnce<T>(call: Call, request: Request): Promise<T | undefined> {
+    if (call.left <= 0) return undefined;
+    const answer = await new Tries(this, call, request).send<T>({});
+    return answer.error ? undefined : answer.json;
   }
 
   /** Applies a write at most once. With `operationId`, it repeats an earlier one. */
