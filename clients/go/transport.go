@@ -74,6 +74,17 @@ func (s *Store) transportFor(r *request) *http.Transport {
 	return s.transport
 }
 
+// readBody allocates once if the response announces a length within the limit.
+func readBody(response *http.Response) ([]byte, error) {
+	const announcedBytesMax = 32 << 20
+	if response.ContentLength < 0 || response.ContentLength > announcedBytesMax {
+		return io.ReadAll(response.Body)
+	}
+	body := make([]byte, response.ContentLength)
+	_, err := io.ReadFull(response.Body, body)
+	return body, err
+}
+
 // exchange sends the request once. It decodes a successful response into r.result.
 func (s *Store) exchange(ctx context.Context, url string, r *request, id string) answer {
 	var connected atomic.Bool
@@ -101,7 +112,7 @@ func (s *Store) exchange(ctx context.Context, url string, r *request, id string)
 		return broken(err)
 	}
 	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
+	body, err := readBody(response)
 	if err != nil {
 		return broken(err)
 	}

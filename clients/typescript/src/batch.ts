@@ -38,10 +38,11 @@ export async function getMany(
 export function putMany(
   cluster: Cluster, call: Call, items: readonly PutItem[], options: PutManyOptions,
 ): Promise<(Receipt | RingkvError)[]> {
+  const { w, durability, primary, scope } = options;
   const seen = new Set<unknown>();
   const requests = items.map((item) => {
     const { key, value, context, ifRevision, ttl = options.ttl } = checkOptions(item, PUT_ITEM);
-    const request = putRequest(key, value, { ...options, context, ifRevision, ttl });
+    const request = putRequest(key, value, { w, durability, primary, scope, context, ifRevision, ttl });
     const name = request.query?.key_b64;
     if (seen.has(name)) throw new TypeError(`the batch has the key '${bytesOf("key", key).toString()}' twice`);
     seen.add(name);

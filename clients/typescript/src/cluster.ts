@@ -76,9 +76,8 @@ class Tries {
     const limit = Math.max(isLast ? left : share, 1);
     const timeout = duration("timeout", limit * 0.8);
     const bucket = call.bucket || undefined;
-    const query = { bucket, timeout, wait: optional(duration, "wait", wait), ...request.query };
-    const headers = { "Ringkv-Operation-Id": id, ...request.headers };
-    const response = await endpoint.exchange(call, { ...request, query, headers }, limit + (wait ?? 0));
+    const query = { bucket, timeout, wait: optional(duration, "wait", wait) };
+    const response = await endpoint.exchange(call, request, { id, query }, limit + (wait ?? 0));
     call.deadline += Math.min(wait ?? 0, left - call.left);
     if (left - call.left > limit / 2) this.#limitMax *= 2; // A large value or a slow cluster needs longer.
 

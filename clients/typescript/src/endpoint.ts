@@ -30,6 +30,12 @@ export interface Request {
   needsNewConnection?: boolean;
 }
 
+/** What one try adds to its request. */
+interface TryFields {
+  id?: string;
+  query: Request["query"];
+}
+
 export interface Response {
   status: number;
   headers: http.IncomingHttpHeaders;
@@ -40,6 +46,17 @@ export interface NoResponse {
   /** After "unsent" and "untrusted", no byte of the request has left this process. */
   fault: "unsent" | "untrusted" | "broken" | "silent";
   message: string;
+}
+
+/** Each parameter begins with "&". Object.entries and Array.flat would take a tenth of a get's time. */
+function queryText(query: Request["query"]): string {
+  let text = "";
+  for (const name in query) {
+    const value = query[name];
+    if (value === undefined) continue;
+    for (const each of Array.isArray(value) ? value : [value]) text += `&${name}=${encodeURIComponent(each)}`;
+  }
+  return text;
 }
 
 export class Endpoint {
@@ -103,9 +120,9 @@ export class Endpoint {
   }
 
   /** Sends the request at most once, and waits `limit` ms for the whole response. */
-  exchange(call: Call, request: Request, limit: number): Promise<Response | NoResponse> {
+  exchange(call: Call, request: Request, fields: TryFields, limit: number): Promise<Response | NoResponse> {
     return new Promise((resolve) => {
-      const outgoing = this.#transport.request(this.#optionsOf(request));
+      const outgoing = this.#transport.request(this.#optionsOf(request, fields));
       let connected = false;
       const fail = (fault: NoResponse["fault"], message: string) => {
         stop();
@@ -144,14 +161,11 @@ export class Endpoint {
     this.#boot = /^(?!0{16})[0-9a-f]{16}$/.test(boot) ? boot : ANY_BOOT;
   }
 
-  #optionsOf(request: Request): http.RequestOptions {
-    const query = [];
-    for (const [name, value] of Object.entries(request.query ?? {})) {
-      if (value === undefined) continue;
-      for (const each of [value].flat()) query.push(`${name}=${encodeURIComponent(each)}`);
-    }
+  #optionsOf(request: Request, { id, query }: TryFields): http.RequestOptions {
     const headers: Record<string, string> = {};
-    for (const [name, value] of Object.entries(request.headers ?? {})) {
+    if (id !== undefined) headers["Ringkv-Operation-Id"] = id;
+    for (const name in request.headers) {
+      const value = request.headers[name];
       if (value !== undefined) headers[name] = value;
     }
     if (this.#authorization) headers.Authorization = this.#authorization;
@@ -160,7 +174,7 @@ export class Endpoint {
       hostname: this.#target.hostname,
       port: this.#target.port,
       method: request.method,
-      path: `${this.#basePath}${request.path}?${query.join("&")}`,
+      path: `${this.#basePath}${request.path}?${(queryText(query) + queryText(request.query)).slice(1)}`,
       headers,
       agent: request.needsNewConnection ? this.#singleUseAgent : this.#agent,
       maxHeaderSize: 65_536, // A context can exceed Node's default.

@@ -65,7 +65,7 @@ export function deleteRequest(key: Bytes, options: PutOptions): Request {
 /** The value expires at `defaultExpiry` if neither the options nor the bucket have a ttl. */
 export function putRequest(key: Bytes, value: Bytes, options: PutOptions, defaultExpiry?: string): Request {
   const { path, query, headers: conditions } = deleteRequest(writable(key), options);
-  const headers = { ...conditions, "Ringkv-Default-Expires-At": defaultExpiry };
+  const headers = { "Ringkv-Default-Expires-At": defaultExpiry, ...conditions };
   const ttl = optional(duration, "ttl", options.ttl);
   return { method: "PUT", path, query: { ttl, ...query }, headers, body: bytesOf("value", value) };
 }
