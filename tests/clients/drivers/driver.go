@@ -40,9 +40,9 @@ type request struct {
 	Key, Value, Prefix, Member              blob
 	Field, Start, Until                     *blob
 	Keys, Names                             []blob
-	Bucket, Context, After, Owner           *string
+	Bucket, Context, After, Owner, Scope    *string
 	Operations, Entries, Items              []request
-	Attempts, Limit                         *int
+	Attempts, Limit, R                      *int
 	Reverse                                 bool
 	Index                                   *string
 	Equal                                   []any
@@ -120,6 +120,8 @@ func (r request) options() []ringkv.Option {
 	opts = add(opts, r.Context, ringkv.Replacing)
 	opts = add(opts, r.IfRevision, ringkv.IfRevision)
 	opts = add(opts, r.OperationID, ringkv.OperationID)
+	opts = add(opts, r.R, ringkv.R)
+	opts = add(opts, r.Scope, ringkv.Scope)
 	opts = add(opts, r.Attempts, ringkv.Attempts)
 	opts = add(opts, r.PageSize, ringkv.PageSize)
 	opts = add(opts, r.Limit, ringkv.Limit)
@@ -222,6 +224,7 @@ func entry(e ringkv.Entry) object {
 	}
 	out := object{"key": toHex(e.Key), "values": each(e.Values, toHex[[]byte]), "revision": fmt.Sprint(e.Revision),
 		"context": e.Context, "type": e.Type, "fields": fields, "members": each(e.Members, toHex[string]), "cursor": e.Cursor}
+	out["unconfirmed"] = e.Unconfirmed
 	if !e.ExpiresAt.IsZero() {
 		out["expires_at_ms"] = e.ExpiresAt.UnixMilli()
 	}
