@@ -25,7 +25,6 @@ _MISSING: Final[Any] = object()
 _BATCH_KEYS = 1000
 _BATCH_BYTES = 16 << 20
 _ENCODER = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
-_DECODER = json.JSONDecoder()
 
 
 def _key_of(key: object) -> bytes:
@@ -60,14 +59,6 @@ def _json_of(value: object) -> bytes:
 
 
 def _value_of(key: str, stored: bytes | None) -> Any:
-    """json.loads looks for other encodings and for white space, which takes as long as parsing a small value."""
-    try:
-        text = (stored or b"").decode()
-        value, end = _DECODER.raw_decode(text)
-        if end == len(text):
-            return value
-    except ValueError:
-        pass
     try:
         return json.loads(stored or b"")
     except ValueError as error:
