@@ -32,6 +32,16 @@ if(RINGKV_BUILD_TOOLS)
   ringkv_unity(bare_limit)
   ringkv_use_jemalloc(bare_limit)  # what it is compared with has no head start
 
+  add_executable(breadth_driver breadth/driver.cc)
+  target_include_directories(breadth_driver PRIVATE ${PROJECT_SOURCE_DIR})
+  target_link_libraries(breadth_driver PRIVATE ringkv)
+  # This test checks that the demo works, and judges no time. Python cannot load a sanitized library.
+  if(NOT RINGKV_SANITIZE)
+    add_test(NAME breadth COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/breadth/breadth_test.py -v)
+    set_tests_properties(breadth PROPERTIES TIMEOUT 900 PROCESSORS 4
+      ENVIRONMENT "RINGKV_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1")
+  endif()
+
   add_executable(request_trace instructions/request_trace.cc)
   target_link_libraries(request_trace PRIVATE ringkv_simulation)
   # The kept figures are those of release builds.

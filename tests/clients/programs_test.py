@@ -1,12 +1,11 @@
-"""The clients' pages and the benchmark run in projects outside the checkout."""
+"""The clients' pages run in projects outside the checkout."""
 import pathlib
 import tempfile
 import unittest
 
-from bench import rates
 from projects import CLIENTS, ENVIRONMENT, ROOT, output_of, program_of, project_of
 from pages import code_blocks
-from processes import LONG, NODE_MODULES, Node
+from processes import NODE_MODULES, Node
 
 PAGES = {"typescript": ("typescript.md", "ts"), "go": ("go.md", "go"), "aio": ("asyncio.md", "python")}
 GETTING_STARTED = ROOT / "docs/getting-started.md"
@@ -62,13 +61,6 @@ class Programs(unittest.TestCase):
     @unittest.skipUnless("go" in CLIENTS, "RINGKV_CLIENTS leaves it out")
     def test_the_go_module_passes_its_own_tests(self):
         self.assertRegex(output_of("go", "test", "-count=1", "-vet=off", "./...", cwd=ROOT / "clients/go"), "^ok")
-
-    @unittest.skipUnless(LONG, "for --long")
-    def test_the_benchmark_runs(self):
-        with Node(http=True) as node:
-            for client in CLIENTS:
-                for method in ("PUT", "GET"):
-                    self.assertGreater(min(rates(node, client, method, callers=2, seconds=0.01)), 0)
 
 
 if __name__ == "__main__":

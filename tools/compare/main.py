@@ -1,4 +1,4 @@
-"""Measures ringkv, etcd, Valkey, dqlite and Kvrocks, and prints two Markdown tables. It takes about 18 minutes.
+"""Measures ringkv, etcd, Valkey and dqlite, and prints a Markdown table. It takes about 14 minutes.
 
 RINGKV_BIN names a folder with kvnode, kvctl and kvbench to use instead of building them.
 The servers keep their data in TMPDIR, which must be on the disk that you want to measure.
@@ -17,9 +17,8 @@ from functools import partial
 from pathlib import Path
 
 from figures import ComparisonError, Row, table, three_digits
-from lone_servers import LoneServer, kvrocks, lone_ringkv
 from processes import run
-from systems import (CLIENTS, CONSISTENT_BUCKET, DRIVER, GET, INCREMENT, PEER_PROGRAMS, ROOT, SET, VALUE_BYTES,
+from systems import (CLIENTS, CONSISTENT_BUCKET, DRIVER, INCREMENT, PEER_PROGRAMS, ROOT, SET, VALUE_BYTES,
                      WAIT_FOR_DISKS, WAIT_FOR_MEMORY, Bench, Dqlite, Etcd, Ringkv, Valkey, newest_etcd)
 
 
@@ -48,7 +47,6 @@ def parse_arguments() -> argparse.Namespace:
                         help="the packaged kvnode (default: build/profiled/bin/kvnode, if it exists)")
     parser.add_argument("--etcd", type=program, metavar="PROGRAM",
                         help="the etcd server (default: the newer of conda-forge's and Debian's)")
-    parser.add_argument("--only", choices=("cluster", "lone"), help="measure only the clusters, or only lone servers")
     parser.add_argument("--base-port", type=number_in(1024, 32600), metavar="PORT",
                         default=os.environ.get("RINGKV_DEMO_PORT", "27600"),
                         help="the first of 100 loopback ports (default: $RINGKV_DEMO_PORT, or 27600)")
@@ -59,7 +57,7 @@ def prepare_programs() -> Path:
     """Installs and builds what is missing, and returns the folder of ringkv's programs."""
     subprocess.run([ROOT / "tools/install-packages", "compare"], check=True)
     if not (PEER_PROGRAMS / "valkey-server").exists():
-        raise ComparisonError("etcd, Valkey and Kvrocks come from conda-forge; install micromamba, and run this again")
+        raise ComparisonError("etcd and Valkey come from conda-forge; install micromamba, and run this again")
     run("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build", "-o", DRIVER,
         *sorted(ROOT.glob("tools/compare/driver/*.go")))
     if given := os.environ.get("RINGKV_BIN"):
@@ -103,13 +101,6 @@ def plan_rows(builds: list[Ringkv], etcd: Etcd, dqlite: Dqlite, *, single: Valke
     ]
 
 
-def plan_lone_rows(servers: list[LoneServer]) -> list[Row]:
-    return [Row(f"`{command.split()[0]}`{suffix}", server.name, guarantee, partial(server.rate, command, pipeline))
-            for command, guarantee in ((GET, "read from the only node"), (SET, "in the only log, not synced"))
-            for pipeline, suffix in ((1, ""), (16, ", pipelines of 16"))
-            for server in servers]
-
-
 def measure(rows: list[Row], rounds: int) -> None:
     """Every second round runs backwards, so that no system always comes first."""
     for number in range(1, rounds + 1):
@@ -135,24 +126,12 @@ def compare_clusters(arguments: argparse.Namespace, bench: Bench) -> None:
     print("- etcd's Go client:", run("dpkg-query", "-W", "-f", "${source:Upstream-Version}", "golang-etcd-server-dev"))
 
 
-def compare_lone_servers(arguments: argparse.Namespace, bench: Bench) -> None:
-    kvnode, build = (arguments.optimised, "packaged") if arguments.optimised else (bench.programs / "kvnode", "dist")
-    port = arguments.base_port
-    rows = plan_lone_rows([lone_ringkv(bench, port + 97, kvnode, build), kvrocks(bench, port + 98)])
-    measure(rows, arguments.rounds)
-    print(table(rows))
-
-
 def compare(arguments: argparse.Namespace) -> None:
     programs = prepare_programs()
-    for name, part in (("cluster", compare_clusters), ("lone", compare_lone_servers)):
-        if arguments.only not in (None, name):
-            continue
-        with ExitStack() as cleanup:
-            scratch = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="ringkv-compare-")))
-            print(f"starting the servers, and storing {arguments.keys:,} keys in each system", file=sys.stderr)
-            part(arguments, Bench(programs, arguments.keys, arguments.seconds, scratch, cleanup))
-        print()
+    with ExitStack() as cleanup:
+        scratch = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="ringkv-compare-")))
+        print(f"starting the servers, and storing {arguments.keys:,} keys in each system", file=sys.stderr)
+        compare_clusters(arguments, Bench(programs, arguments.keys, arguments.seconds, scratch, cleanup))
     print(f"- Load: {CLIENTS} clients, {arguments.keys:,} keys, values of {VALUE_BYTES} bytes")
     print(f"- Runs: {arguments.rounds} of {arguments.seconds} s for each row, with their median and range")
 

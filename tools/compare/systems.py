@@ -25,8 +25,6 @@ WAIT_FOR_DISKS = "WAITAOF 1 1 0"
 # The Redis port selects the bucket db1 as database 1.
 CONSISTENT_DATABASE = 1
 CONSISTENT_BUCKET = f"db{CONSISTENT_DATABASE}"
-# For the caches of a lone ringkv and of Kvrocks. It holds all keys.
-LONE_MEMORY_MIB = 2048
 
 
 @dataclass(frozen=True)
@@ -42,9 +40,9 @@ class Bench:
         return run(PEER_PROGRAMS / "valkey-benchmark", "-h", HOST, "-p", port, "--csv", "-c", CLIENTS,
                    "-r", self.keys, "-d", VALUE_BYTES, *arguments)
 
-    def command_rate(self, port: int, *commands: str, database: int = 0, pipeline: int = 1) -> float:
+    def command_rate(self, port: int, *commands: str, database: int = 0) -> float:
         return valkey_benchmark_rate(self.valkey_benchmark(
-            port, "--dbnum", database, "-P", pipeline, "--warmup", 1, "--duration", self.seconds,
+            port, "--dbnum", database, "--warmup", 1, "--duration", self.seconds,
             "--", *" ; ".join(commands).split()))
 
     def driver(self, workload: str, ports: list[int], *flags: object) -> str:

@@ -1,4 +1,4 @@
-# Measures ringkv, etcd, Valkey, dqlite and Kvrocks, and prints Markdown tables. See `tools/demo compare --help`.
+# Measures ringkv, etcd, Valkey and dqlite, and prints a Markdown table. See `tools/demo compare --help`.
 # shellcheck shell=bash
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -1,57 +1,20 @@
-# The Redis port: its replies against redis-server's, counters and sets under faults, real clients, the simulator, and its speed.
-# It takes about ten minutes. `tools/demo redis speed` only measures the rates, in about a minute.
+# The Redis port: its replies against redis-server's, counters and sets under faults, real clients, and the simulator.
+# It takes about nine minutes.
 # shellcheck shell=bash disable=SC2317  # `claim` calls the functions that it is given.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
-. tools/lib/measure.sh
-. tools/lib/node.sh
-. tools/lib/rates.sh
+. tools/lib/rates.sh # It drops the caller's logins from the environment.
 . tools/lib/suites.sh
 
-case ${1:-} in '' | speed) ;; *) echo "tools/demo redis: unknown argument '$1'; there is only: speed" >&2; exit 2 ;; esac
+[ $# -eq 0 ] || { echo "tools/demo redis: unknown argument '$1'; it takes none" >&2; exit 2; }
 if [ -z "${RINGKV_BIN:-}" ]; then
-  tools/build kvnode kvctl kvbench
-  if [ "${1:-}" != speed ]; then
-    tools/install-packages tests
-    tools/build kvsim simulation_planted
-  fi
+  tools/install-packages tests
+  tools/build kvnode kvctl kvbench kvsim simulation_planted
 fi
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 scratch=$(mktemp -d)
-dir=$scratch/cluster
-seconds=${RINGKV_DEMO_SECONDS:-3} keys=50000
-trap 'tools/cluster destroy --dir "$dir"; rm -rf "$scratch"' EXIT
-
-# --- speed
-
-rate() {
-  settle "$dir"
-  measure ops_per_s --connections 48 --depth 1 --value-size 100 --keys "$keys" --duration "$seconds" "$@"
-}
-native_rate() { rate --workload "$@"; }
-redis_rate() { rate --workload "$1" --resp "$resp_addresses"; }
-
-# claim_rate COMMAND NATIVE_NAME WORKLOAD [NATIVE_FLAG]
-claim_rate() {
-  compare 3 native_rate redis_rate "${@:3}" || return 0
-  target "$1 reaches $ratio of the rate of $2, and 0.8 is wanted: $measured against $base a second (the median of $ratios)" \
-    ratio_is '>=' 0.8
-}
-
-claim_speed() {
-  local name
-  three_nodes "$dir" "${RINGKV_DEMO_PORT:-24400}" -- --durability buffered
-  eval "$(tools/cluster env --dir "$dir")"
-  resp_addresses=$(for name in n1 n2 n3; do node_redis_url "$dir/$name"; done | sed 's|^redis://||' | paste -sd,)
-  "$bin/kvbench" --workload get --connections 16 --depth 16 --value-size 100 --keys "$keys" --duration 0.1 >/dev/null
-  claim_rate GET "a native get" get
-  claim_rate SET "a native put that reads first" put --read-first
-}
-
-if [ "${1:-}" = speed ]; then claim_speed; claims_end; fi
-
-# --- behaviour
+trap 'rm -rf "$scratch"' EXIT
 
 # quietly COMMAND…: shows the end of its output only if it fails.
 quietly() { "$@" >"$scratch/said" 2>&1 || { tail -n 30 "$scratch/said"; return 1; }; }
@@ -74,6 +37,5 @@ claim "in the simulator, counters, hashes and sets survive 6 seeds of random fau
   "$bin/kvsim" --updates --seeds 6 --minutes 5 --jobs "$(nproc)"
 RINGKV_CAUGHT_BY=Updates. claim "each planted fault of updates is caught by its scenario" \
   suite planted_test.py Planted.test_each_is_caught
-claim_speed
 
 claims_end

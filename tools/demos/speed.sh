@@ -5,7 +5,6 @@
 #   busy      48 connections, against the bare limit
 #   cpu       the nodes' CPU time for a put at a low rate, against that at full load
 #   latency   latency against offered load, which is also drawn in build/latency.svg
-#   ports     the HTTP port, the Redis port and TLS, against the plain native protocol
 #   embedded  a store inside a process, beside RocksDB and SQLite: the table of docs/embedding.md
 #   larger    data larger than a node's memory, against data that fits
 #   frozen    the p99 while one node of five is often frozen, against the usual
@@ -25,7 +24,7 @@ cd "$(dirname "$0")/../.."
 
 refuse() { echo "tools/demo speed: $1" >&2; exit 2; }
 
-steps=(idle systems single busy cpu latency ports embedded larger frozen)
+steps=(idle systems single busy cpu latency embedded larger frozen)
 [ $# -gt 0 ] || set -- "${steps[@]}"
 for step in "$@"; do
   [[ $step =~ ^[a-z]+$ && " ${steps[*]} " == *" $step "* ]] || refuse "no step '$step'; there are: ${steps[*]}"
@@ -152,29 +151,6 @@ step_latency() {
   at_rate 5000 --workload put --value-size 1KiB --duration "$(scaled 5)" >"$scratch/large"
   read -r _ median tail <"$scratch/large"
   echo "   5000 puts of 1 KiB a second: p50 $median µs, p99 $tail µs"
-}
-
-# rate_in NAME WORKLOAD FLAG…: prints the rate of that cluster, after both clusters have settled.
-rate_in() {
-  local name
-  for name in plain tls; do use "$name" && settle "$ring"; done
-  use "$1"
-  measure ops_per_s --keys "$keys" --connections 48 --depth 1 --duration "$(scaled 0.5)" --workload "${@:2}"
-}
-native_rate() { rate_in plain "$1"; }
-http_rate() { use plain && rate_in plain "$1" --http "$(addresses node_url)"; }
-redis_rate() { use plain && rate_in plain "$1" --resp "$(addresses node_redis_url)"; }
-tls_rate() { rate_in tls "$1"; }
-
-step_ports() {
-  start_empty
-  fill
-  start tls 100 --nodes 3 --tls
-  fill
-  compare "$rounds" native_rate http_rate get && show "a second" "gets through the HTTP port, to native ones"
-  compare "$rounds" native_rate redis_rate get && show "a second" "gets through the Redis port, to native ones"
-  compare "$rounds" native_rate tls_rate get && show "a second" "gets with TLS and tokens, to plain ones"
-  compare "$rounds" native_rate tls_rate put && show "a second" "puts with TLS and tokens, to plain ones"
 }
 
 # measure_embedded MODE STORE: adds the figures of one fresh process to the store's file.

@@ -1,4 +1,4 @@
-"""Builds, runs and meters the programs for `tools/demo large` and `tools/demo sessions`."""
+"""Builds, runs and meters the programs for the demos `large`, `sessions` and `breadth`."""
 import argparse
 import fcntl
 import os
@@ -93,12 +93,13 @@ class Programs:
             time.sleep(pause_seconds)
 
 
-def prepare_programs(timeout_seconds: int) -> Programs:
+def prepare_programs(timeout_seconds: int, *more_targets: str) -> Programs:
     if given := os.environ.get("RINGKV_BIN"):
         if missing := [name for name in PROGRAMS if not os.access(Path(given, name), os.X_OK)]:
             raise DemoError(f"RINGKV_BIN names {given}, which lacks {', '.join(missing)}")
         return Programs(Path(given).resolve(), timeout_seconds)
-    subprocess.run([ROOT / "tools/build", "--preset", "dist", *PROGRAMS], stdout=sys.stderr, check=True)
+    subprocess.run([ROOT / "tools/build", "--preset", "dist", *PROGRAMS, *more_targets], stdout=sys.stderr,
+                   check=True)
     return Programs(ROOT / "build/dist-tree/bin", timeout_seconds)
 
 

@@ -55,9 +55,3 @@ cpu_microseconds() {
   for node in "$ring"/n[0-9]*; do cat "/proc/$(node_pid "$node")"/task/*/schedstat; done |
     awk '{ sum += $1 } END { printf "%.0f\n", sum / 1000 }'
 }
-
-# addresses FUNCTION: lists a port of every node. FUNCTION is node_url or node_redis_url.
-addresses() {
-  local node
-  for node in "$ring"/n[0-9]*; do "$1" "$node"; done | sed 's|^[a-z]*://||' | paste -sd,
-}
