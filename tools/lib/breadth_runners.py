@@ -145,6 +145,7 @@ class Commands(Runner):
                 calls += 1
             return calls * load.batch, time.monotonic() - start
 
+        self._run("--version")  # The first start may have to read the program from disk.
         return self._timed(work)
 
 
