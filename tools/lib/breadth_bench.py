@@ -4,19 +4,19 @@ import socket
 import subprocess
 import time
 from contextlib import ExitStack
-from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
 from breadth_rows import KVROCKS, Side
-from breadth_runners import Driver, Kvbench, Kvctl, RedisCli, Runner
-from large_programs import ROOT, DemoError, Programs, addresses_of, spent_by
+from breadth_runners import Cluster, Driver, Import, Kvbench, Kvctl, RedisCli, Runner, start_cluster
+from large_programs import ROOT, DemoError, Programs, spent_by
 
 DRIVERS = ROOT / "tests/bench/breadth"
 KVROCKS_PROGRAM = ROOT / "build/kvrocks/bin/kvrocks"
 PYTHON = "/usr/bin/python3"  # Another Python doesn't see Debian's diskcache.
 HOST = "127.0.0.1"
 SERVER_MEMORY_MIB = 2048
+IMPORT_PORT_OFFSET = 100
 IDLE_WINDOW_SECONDS = 0.02
 IDLE_CORES_MAX = 0.2
 SETTLE_SECONDS_MAX = 5
@@ -32,13 +32,7 @@ CPP_STORES = {
     "RocksDB, synced": ("RocksDB", "synced"),
 }
 PYTHON_STORES = {"embedded Python": "embedded", "Python dict": "dict", "diskcache, synced": "diskcache"}
-
-
-@dataclass(frozen=True)
-class Cluster:
-    folder: Path
-    addresses: dict[str, str]  # of the first node
-    pids: list[int]
+IMPORT_VERBS = {"kvctl load": "load", "kvctl restore": "restore"}
 
 
 class Bench:
@@ -91,6 +85,10 @@ class Bench:
         return Driver([self._go_driver, "kvrocks", f"{HOST}:{port}"], self._cleanup, servers=[pid])
 
     def _start_client(self, side: Side) -> Runner:
+        if side.interface in IMPORT_VERBS:
+            verb = IMPORT_VERBS[side.interface]
+            return Import(self._programs, verb, self._scratch / f"{verb}-{side.nodes}", nodes=side.nodes,
+                          base_port=self._base_port + IMPORT_PORT_OFFSET)
         cluster = self._cluster(side.nodes)
         node, http = cluster.addresses["client"], cluster.addresses["http"]
         if side.interface == "native client":
@@ -103,9 +101,8 @@ class Bench:
                 return Kvbench(self._programs, node, cluster.pids, is_http=False)
             case "kvbench over HTTP":
                 return Kvbench(self._programs, http, cluster.pids, is_http=True)
-            case "kvctl" | "kvctl restore":
-                return Kvctl(self._programs, node, filler, cluster.pids, cluster.folder,
-                             restores=side.interface == "kvctl restore")
+            case "kvctl":
+                return Kvctl(self._programs, self._programs.kvctl_command(node), filler, cluster.pids)
             case "Python client":
                 command = self._python_driver("client", node)
             case "asyncio":
@@ -121,15 +118,9 @@ class Bench:
 
     def _cluster(self, nodes: int) -> Cluster:
         if nodes not in self._clusters:
-            folder = self._scratch / f"cluster-{nodes}"
-            ring = folder / "ring"
-            folder.mkdir()
-            self._cleanup.callback(self._programs.cluster, ring, "destroy")
-            self._programs.cluster(ring, "up", "--nodes", nodes, "--replicas", nodes,
-                                   "--base-port", self._base_port + 20 * nodes,
-                                   "--", "--durability", "buffered", "--memory", f"{SERVER_MEMORY_MIB}Mi")
-            pids = [int(file.read_text()) for file in ring.glob("n*/pid")]
-            self._clusters[nodes] = Cluster(folder, addresses_of(ring / "n1"), pids)
+            self._clusters[nodes] = start_cluster(
+                self._programs, self._scratch / f"cluster-{nodes}", nodes, self._base_port + 20 * nodes, self._cleanup,
+                "--durability", "buffered", "--memory", f"{SERVER_MEMORY_MIB}Mi")
         return self._clusters[nodes]
 
     @cached_property

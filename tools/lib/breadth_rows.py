@@ -169,8 +169,9 @@ def kvctl_rows(sizes: dict[str, int], nodes: int) -> Iterator[Row]:
     for verb in ("get", "put"):
         yield Row(Load(f"{verb} in a new process", verb, small), kvctl, REDIS_CLI)
     yield Row(Load("dump", "scan", small, small.keys), kvctl, Side("native client", nodes))
-    yield Row(Load("load, by CPU time", "load", small, 2 * small.keys), kvctl, Side("kvctl restore", nodes),
-              compares_cpu=True)
+    rows = 2 * small.keys
+    yield Row(Load(f"CPU time in a new cluster, {rows} rows", "load", small, rows), Side("kvctl load", nodes),
+              Side("kvctl restore", nodes), compares_cpu=True)
 
 
 def all_rows(sizes: dict[str, int]) -> Iterator[Row]:

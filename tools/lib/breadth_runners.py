@@ -4,13 +4,13 @@ import random
 import subprocess
 import time
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from breadth_rows import Data, Load
-from large_programs import DemoError, Programs, spent_by, spent_by_commands
+from large_programs import DemoError, Programs, addresses_of, spent_by, spent_by_commands
 
 FILL_BATCH = 500
 WARM_UP_SHARE = 0.25  # of the length of a measurement
@@ -24,6 +24,19 @@ class Timing:
     """The times are those of one key, or of one call that has no batch."""
     microseconds: float
     cpu_microseconds: float
+
+
+@dataclass(frozen=True)
+class Cluster:
+    addresses: dict[str, str]  # of the first node
+    pids: list[int]
+
+
+def start_cluster(programs: Programs, folder: Path, nodes: int, base_port: int, cleanup: ExitStack,
+                  *node_flags: str) -> Cluster:
+    cleanup.callback(programs.cluster, folder, "destroy")
+    programs.cluster(folder, "up", "--nodes", nodes, "--replicas", nodes, "--base-port", base_port, "--", *node_flags)
+    return Cluster(addresses_of(folder / "n1"), [int(file.read_text()) for file in folder.glob("n*/pid")])
 
 
 def value_of(size: int, seed: int = 0) -> str:
@@ -160,29 +173,7 @@ class RedisCli(Commands):
 
 
 class Kvctl(Commands):
-    """A load writes the rows of a file into a new bucket. With `restores`, a backup of those rows is restored."""
-
-    def __init__(self, programs: Programs, node: str, filler: Driver, servers: Sequence[int], folder: Path, *,
-                 restores: bool) -> None:
-        super().__init__(programs, programs.kvctl_command(node), filler, servers)
-        self._rows = folder / "rows.jsonl"
-        self._backups = folder / "backups"
-        self._restores = restores
-        self._loads = 0
-
-    def prepare(self, load: Load) -> None:
-        if load.verb != "load":
-            super().prepare(load)
-            return
-        rows = ({"key": f"row/{row:010}", "value": value_of(load.data.value_bytes, row)} for row in range(load.batch))
-        self._rows.write_text("".join(json.dumps(row) + "\n" for row in rows))
-        if self._restores:
-            self._load("source")
-            self._run("--bucket", "source", "backup", "create", self._backups)
-
     def measure(self, load: Load, seconds: float) -> Timing:
-        if load.verb == "load":
-            return self._measure_load(load)
         value, bucket = value_of(load.data.value_bytes), ("--bucket", load.data.bucket)
         calls: dict[str, Callable[[str], bool]] = {
             "get": lambda key: self._run(*bucket, "get", key) == value,
@@ -191,23 +182,46 @@ class Kvctl(Commands):
         }
         return self._repeat(load, seconds, calls[load.verb])
 
-    def _measure_load(self, load: Load) -> Timing:
-        self._loads += 1
-        bucket = f"{'restored' if self._restores else 'loaded'}-{self._loads}"
 
-        def work() -> tuple[float, float]:
+class Import(Runner):
+    """Each measurement fills a new cluster with kvctl's `verb`, which is load or restore. Both write the same rows."""
+
+    def __init__(self, programs: Programs, verb: str, folder: Path, *, nodes: int, base_port: int) -> None:
+        super().__init__(None, ())
+        self._programs = programs
+        self._verb = verb
+        self._folder = folder
+        self._nodes = nodes
+        self._base_port = base_port
+        self._sources = {"load": folder / "rows.jsonl", "restore": folder / "backups"}
+
+    def prepare(self, load: Load) -> None:
+        self._folder.mkdir()
+        with self._sources["load"].open("w") as file:
+            for row in range(load.batch):
+                print(json.dumps({"key": f"row/{row:010}", "value": value_of(load.data.value_bytes, row)}), file=file)
+        if self._verb == "restore":
+            with self._new_cluster() as kvctl:
+                kvctl("load", self._sources["load"])
+                kvctl("backup", "create", self._sources["restore"])
+
+    def measure(self, load: Load, seconds: float) -> Timing:
+        def work(kvctl: Callable[..., str]) -> tuple[float, float]:
             start = time.monotonic()
-            if self._restores:
-                self._run("--bucket", "source", "restore", self._backups, "--into", bucket)
-            else:
-                self._load(bucket)
+            kvctl(self._verb, self._sources[self._verb])
             return load.batch, time.monotonic() - start
 
-        timing = self._timed(work)
-        if (keys := int(self._run("--bucket", bucket, "count"))) != load.batch:
-            raise DemoError(f"the bucket {bucket} has {keys} keys instead of {load.batch}")
+        with self._new_cluster() as kvctl:
+            timing = self._timed(lambda: work(kvctl))
+            if (keys := int(kvctl("count"))) != load.batch:
+                raise DemoError(f"the cluster has {keys} keys instead of {load.batch}")
         return timing
 
-    def _load(self, bucket: str) -> None:
-        self._run("bucket", "create", bucket)
-        self._run("--bucket", bucket, "load", self._rows)
+    @contextmanager
+    def _new_cluster(self) -> Iterator[Callable[..., str]]:
+        """Yields a function that runs kvctl. The nodes have the default settings."""
+        with ExitStack() as cleanup:
+            cluster = start_cluster(self._programs, self._folder / "ring", self._nodes, self._base_port, cleanup)
+            self.pids = cluster.pids
+            yield lambda *words: self._programs.run(self._programs.kvctl_command(cluster.addresses["client"], *words))
+        self.pids = []
