@@ -3,9 +3,6 @@
 The peer is Kvrocks, RocksDB or diskcache where one of them has the feature, and otherwise a cheaper interface of
 ringkv. A round takes about four minutes.
 
-A load or restore has twice as many rows as the size `keys`. A restore's cost for a row falls as its runs fill, so
-compare the two with a large number, as in --only 'kvctl load' --size keys=500000.
-
 RINGKV_BIN names a folder with kvnode, kvctl, kvbench and breadth_driver to measure instead of building the preset dist.
 The Python rows then use ../lib/libringkv.so.0 from there. The stores are in TMPDIR.
 
