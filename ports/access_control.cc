@@ -93,21 +93,21 @@ bool AccessControl::is_audited(const ClientRequest& request) const {
 
 AccessControl::AuditOutcome AccessControl::begin_audit(const Caller& caller, const ClientRequest& request) {
   if (!is_audited(request)) return {};
-  AuditSubject subject = audit_subject(request, audit_data_);
-  AuditEvent event{.who = caller.principal.name,
-                   .from = caller.from,
-                   .door = std::string(door_name(caller.door)),
-                   .action = std::move(subject.action),
-                   .target = std::move(subject.target)};
-  return
-      [this, event = std::move(event), detail = std::move(subject.detail)](const ClientReply& reply) mutable {
-        if (!writes_audit_log()) return;
-        const Status& status = reply.status;
-        event.outcome = status.ok() ? "ok" : status.to_string();
-        if (!audit_data_) event.outcome = without_keys(std::move(event.outcome));
-        if (event.target.empty()) event.target = created_join_token_id(reply);
-        auditor_.record(std::move(event), detail);
-      };
+  std::vector<AuditSubject> subjects = audit_subjects_of_load(request);
+  if (subjects.empty()) subjects.push_back(audit_subject(request, audit_data_));
+  AuditEvent event{
+      .who = caller.principal.name, .from = caller.from, .door = std::string(door_name(caller.door))};
+  return [this, event = std::move(event), subjects = std::move(subjects)](const ClientReply& reply) mutable {
+    if (!writes_audit_log()) return;
+    const Status& status = reply.status;
+    event.outcome = status.ok() ? "ok" : status.to_string();
+    if (!audit_data_) event.outcome = without_keys(std::move(event.outcome));
+    for (const AuditSubject& subject : subjects) {
+      event.action = subject.action;
+      event.target = subject.target.empty() ? created_join_token_id(reply) : subject.target;
+      auditor_.record(event, subject.detail);
+    }
+  };
 }
 
 void AccessControl::audit(AuditEvent event) {

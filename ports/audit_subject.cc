@@ -167,4 +167,19 @@ AuditSubject audit_subject(const ClientRequest& request, bool with_keys) {
   return subject;
 }
 
+std::vector<AuditSubject> audit_subjects_of_load(const ClientRequest& request) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  if (put == nullptr || !put->is_run() || put->ignore_size_limit) return {};
+  const Result<std::vector<WholeKey>> keys = decode_run(payload_of(put->change));
+  if (!keys.ok()) return {};
+
+  std::vector<AuditSubject> subjects;
+  for (const WholeKey& whole : *keys) {
+    ClientPut single{.bucket = put->bucket, .key = whole.key};
+    if (whole.type != ValueType::kString) single.change = EncodedImport();
+    subjects.push_back(audit_subject({std::move(single), request.timeout}, /*with_keys=*/true));
+  }
+  return subjects;
+}
+
 }  // namespace ringkv

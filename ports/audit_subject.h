@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "base/requests/client_message.h"
 
@@ -19,5 +20,9 @@ bool begins_dump(const ClientRequest& request);
 
 // Without `with_keys`, the target of a read or a write is only its bucket.
 AuditSubject audit_subject(const ClientRequest& request, bool with_keys);
+
+// Returns one subject for each key of a load's bulk import, as if the keys had come singly. It returns none
+// for any other request, which includes a restore's bulk import.
+std::vector<AuditSubject> audit_subjects_of_load(const ClientRequest& request);
 
 }  // namespace ringkv
