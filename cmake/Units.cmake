@@ -17,7 +17,7 @@ set(RINGKV_WHOLE_FOLDERS "^(backup|ports/http|replication/coordinator|runtime|to
 # Puts and gets spend almost no time in the unit `cold`, so it gets RINGKV_LITTLE_OPTIMISATION.
 set(RINGKV_LARGE_UNIT_NAMES cold io core main)
 # These files run once for each key of a load, a dump or a restore, so they are not cold.
-set(RINGKV_BULK_FILES "^(tools/kvctl/files/(loader|load_input|index_fit|dump)|backup/restore/(restore_writer|selection))\\.cc$")
+set(RINGKV_BULK_FILES "^(tools/kvctl/files/(loader|batch_loader|row_batch|load_input|index_fit|dump)|backup/restore/(restore_writer|selection))\\.cc$")
 set(RINGKV_LARGE_UNIT_cold
   "^client/api/(admin|lock|mirror)/"
   "^backup/([a-z_]+\\.cc$|restore/|format/manifest\\.)" # The rest of format/ handles every line of a backup.

@@ -25,7 +25,7 @@ list(APPEND suites
   redis.cluster redis.script_cluster redis.large_collections
   security.set_up security.admission # TLS and tokens
   backup.move
-  files.dump files.encoding
+  files.dump files.encoding files.bulk_imports
   c_api c_api.out_of_memory
   embedding
   simulation_atomic_site_seeds) # kvsim

@@ -7,21 +7,19 @@
 
 #include "backup/backup_requests.h"
 #include "backup/bucket_walk.h"
+#include "backup/restore/run_sizes.h"
 #include "base/requests/run_limits.h"
 #include "base/requests/whole_key_codec.h"
 #include "client/api/calls/reply_result.h"
+#include "ringkv/bulk_import.h"
 
 namespace ringkv::backup {
 namespace {
 
 // After a pause, the writer may catch up with this much of its rate.
 constexpr std::chrono::milliseconds kRestoreBurst{50};
-constexpr size_t kKeyInRunBytesMax = size_t{16} << 10;
 // For fewer keys, reading each is cheaper than exporting their range.
 constexpr size_t kKeysForExportMin = 8;
-// With this weight, the window holds 256 requests.
-constexpr uint64_t kRequestWeightMin = kRunKeysWhenIdleMax / 256;
-constexpr uint64_t kBytesOfKeyWeight = 1024;
 
 // This stands for an unconfirmed receipt, so that the window repeats the write.
 Status unconfirmed_write() { return unknown_outcome("too few owners have answered"); }
@@ -59,7 +57,7 @@ void RestoreWriter::add(RestoreAction action, SelectedKey key) {
   const uint64_t bytes = payload_bytes(key.whole);
   KeyJob job{action, std::move(key), bytes};
   std::string encoded = may_join_run(job) ? encode_run_key(job.key.whole) : "";
-  if (encoded.empty() || encoded.size() > kKeyInRunBytesMax) {
+  if (encoded.empty() || encoded.size() > kBulkImportKeyBytesMax) {
     singles_.push_back(std::move(job));
   } else {
     if (action == RestoreAction::kWrite) pay_for(job);
@@ -90,7 +88,7 @@ bool RestoreWriter::is_read_by_get(const KeyJob& job) const {
 
 // The journal must learn when a partial key is complete, and only single keys tell it.
 bool RestoreWriter::may_join_run(const KeyJob& job) const {
-  return !options_.dry_run && job.action != RestoreAction::kDelete && job.bytes <= kKeyInRunBytesMax &&
+  return !options_.dry_run && job.action != RestoreAction::kDelete && job.bytes <= kBulkImportKeyBytesMax &&
          !is_consistent(job) && !journal_.is_partial(job.key.bucket, job.key.whole.key);
 }
 
@@ -114,15 +112,12 @@ void RestoreWriter::wait_for_rate() {
   while (Clock::now() < paid_until_) window_.wait_until(std::min(paid_until_, Clock::now() + kRestoreBurst));
 }
 
-// The window counts as in an idle cluster, so a run weighs more beside clients.
 void RestoreWriter::add_run(RunJob run) {
   if (run.needs_export() && run.size() < kKeysForExportMin) return queue_singles(run.take_singles());
   wait_for_rate();
   if (has_given_up()) return;
   for (RunJob::Key& key : run.keys()) pay_for(key.job);
-  const uint64_t keys = std::max(run.size(), run.bytes() / kBytesOfKeyWeight);
-  const uint64_t factor = cluster_.is_idle() ? 1 : kRunKeysWhenIdleMax / kRunKeysBesideClientsMax;
-  const BulkWeight weight{.keys = std::max(keys * factor, kRequestWeightMin), .bytes = run.bytes()};
+  const BulkWeight weight = weight_of_run({.keys = run.size(), .bytes = run.bytes()}, cluster_.is_idle());
   window_.add(std::move(run), weight);
   window_.wait_for_room();
 }

@@ -6,15 +6,14 @@
 #include <unordered_map>
 #include <utility>
 
+#include "backup/restore/run_sizes.h"
 #include "base/check.h"
 #include "base/plants.h"
-#include "base/requests/run_limits.h"
 #include "base/requests/whole_key_codec.h"
 
 namespace ringkv::backup {
 namespace {
 
-constexpr size_t kRunHeadBytes = 2;  // for the number of keys
 // The cluster may have far more keys in the range than the run has. The export then stops after so many
 // pages, each with twice the run's keys, and the remaining keys go singly.
 constexpr int kExportPagesMax = 3;
@@ -29,7 +28,7 @@ bool is_undecided(const RunJob::Key& key) { return key.job.action != RestoreActi
 }  // namespace
 
 bool RunJob::has_room_for(const Key& key) const {
-  return keys_.size() < kRunKeysMax && kRunHeadBytes + bytes_ + key.encoded.size() <= kRunBytesMax;
+  return fits_into_run({.keys = keys_.size() + 1, .bytes = bytes_ + key.encoded.size()});
 }
 
 void RunJob::add(Key key) {

@@ -21,7 +21,7 @@ void add_metrics(const Life& life, Metrics& metrics) {
                   "Copies that arrived although their writes were merged already.");
   metrics.counter("store.leaf_reads", replica.leaf_reads,
                   "Merkle leaves that gets and writes read from disk to tell a delete from a lost record.");
-  metrics.counter("store.bulk_keys", replica.runs.keys, "Keys that restores have sent here in bulk imports.");
+  metrics.counter("store.bulk_keys", replica.runs.keys, "Keys that have come here in bulk imports.");
   metrics.counter("ring.requests_refused_waiting", replica.refused_by_ring,
                   "Requests refused because the ring changed while they waited.");
   metrics.counter("cache.head_hits", caches.head_hits, "Hits in the cache of versions.");

@@ -11,7 +11,7 @@ import unittest
 
 from old_release import NEW, V0_7, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
-                       wait_until)
+                       statistic, wait_joined, wait_until)
 
 SEVERAL_VALUES = 6  # an exit code
 LINES = b'{"key_b64":"YQ==","value_b64":"MQ=="}\n{"key_b64":"/w==","value_b64":""}\n'
@@ -247,6 +247,15 @@ class PreviousRelease(unittest.TestCase):
 
     def test_the_new_kvctl_with_new_nodes_reports_all_that_the_release_did(self):
         self.assert_like_the_release(kvctl=NEW, nodes=NEW)
+
+    def test_a_load_sends_no_bulk_imports_while_a_member_is_old(self):
+        with VersionedCluster([NEW, NEW, self.old], flags=("--partitions", "16")) as cluster:
+            node = cluster["n1"]
+            wait_joined(node)
+            path = node.directory / "rows.csv"
+            path.write_text("key,value\n" + "".join(f"{number},v\n" for number in range(5000)))
+            self.assertIn(b"5000 stored", node.kvctl("load", path).stderr)
+            self.assertEqual(statistic(node, node, "store.bulk_keys"), 0)
 
 
 class Comparison(unittest.TestCase):

@@ -16,9 +16,11 @@ def json_lines(*objects):
 
 
 class FileCase(unittest.TestCase):
+    node_flags: tuple[str, ...] = ()
+
     @classmethod
     def setUpClass(cls):
-        cls.node = cls.enterClassContext(Node())
+        cls.node = cls.enterClassContext(Node(*cls.node_flags))
         cls.bucket_numbers = itertools.count()
 
     def new_bucket(self, *settings):

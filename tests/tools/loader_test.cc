@@ -106,6 +106,17 @@ TEST_F(LoaderTest, SiblingsComeBackAsSiblings) {
   EXPECT_EQ(loader_.stored(), 1U);
 }
 
+TEST_F(LoaderTest, AnEntryThatFollowsABulkImportReadsFirstUnlessTooFewOwnersAnswer) {
+  store_.answer = [](const ClientPut& put) { return put.read_first ? unavailable("too few") : Status(); };
+
+  ASSERT_TRUE(loader_.add({.line = 1}, {"a", {"v"}}, "", /*reads_first=*/true).ok());
+  ASSERT_TRUE(loader_.finish().ok());
+
+  ASSERT_EQ(store_.puts.size(), 2U);
+  EXPECT_TRUE(store_.puts[0].read_first);
+  EXPECT_FALSE(store_.puts[1].read_first);
+}
+
 TEST_F(LoaderTest, SiblingsReplaceEachOtherInAConsistentBucket) {
   store_.revision = 7;
   ASSERT_TRUE(add(1, "a", {"x", "y"}).ok());

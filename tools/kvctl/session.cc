@@ -111,12 +111,16 @@ Result<Session> Session::open(const Target& target, bool routed) {
                      "to ask another one: --node HOST:PORT");
 }
 
-Result<bool> Session::may_monitor() {
+Result<bool> Session::may_monitor() { return has_role_or_admin("monitor"); }
+
+Result<bool> Session::is_admin() { return has_role_or_admin("admin"); }
+
+Result<bool> Session::has_role_or_admin(const std::string& wanted) {
   if (target_.login.token.empty()) return true;
   const Result<CallerInfo> caller = admin_.whoami();
   if (!caller.ok()) return caller.status();
   return std::any_of(caller->roles.begin(), caller->roles.end(),
-                     [](const std::string& role) { return role == "monitor" || role == "admin"; });
+                     [&wanted](const std::string& role) { return role == wanted || role == "admin"; });
 }
 
 std::chrono::milliseconds Session::patience_left() const {

@@ -52,6 +52,7 @@ class Session {
   // Whether the login may see the cluster's state. Verbs that work on keys must do without that right. They
   // ask this first, because the node would put each refused request into its audit log.
   Result<bool> may_monitor();
+  Result<bool> is_admin();
 
   // Of Target::patience.
   std::chrono::milliseconds patience_left() const;
@@ -70,6 +71,8 @@ class Session {
 
   Session(const Target& target, Clock::time_point begun, std::unique_ptr<Client> store)
       : target_(target), begun_(begun), store_(std::move(store)), admin_(*store_, target_.timeout) {}
+
+  Result<bool> has_role_or_admin(const std::string& wanted);
 
   Target target_;
   Clock::time_point begun_;

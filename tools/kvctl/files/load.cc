@@ -6,10 +6,10 @@
 #include "ringkv/ring_outline.h"
 #include "tools/common/units.h"
 #include "tools/formats/encoding.h"
+#include "tools/kvctl/files/batch_loader.h"
 #include "tools/kvctl/files/load.h"
 #include "tools/kvctl/files/load_input.h"
 #include "tools/kvctl/files/load_progress_file.h"
-#include "tools/kvctl/files/loader.h"
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/standard_output.h"
 
@@ -28,17 +28,18 @@ class Load {
         keeps_progress_(verb.file != "-"),
         kept_(verb.file, job.bucket(), std::move(members)),
         loader_(
-            session.store(), session.put_options(), LoaderLimits::for_timeout(session.target().timeout),
+            session, job, input.clock(),
             [this](const Position& position, const std::string& text, const Status& why) {
               refuse(position, text, why);
             },
-            input.clock()) {}
+            [this](const Position& position) { return before_gathered_row(position); }) {}
 
   int run() {
     Status status = find_start();
     if (status.ok()) status = input_.open_rejected(/*append=*/input_.position().row > 0);
     if (!status.ok()) return fail(status);
     input_.when_quiet([this] { return finish_rows_under_way(); });
+    if (input_.may_be_pipe()) loader_.set_batch_age_max(std::chrono::seconds(1));
     status = read_all();
     const Status finished = loader_.finish();
     // The cluster's failure goes first, because its exit code says whether something may have been written.
@@ -67,7 +68,7 @@ class Load {
       if (!*row || at.line > earlier->line)
         return kept_.unfit("does not match the current contents of " + verb_.file + ", or this load's flags");
     }
-    loader_.skip(at);
+    if (Status status = loader_.skip(at); !status.ok()) return status;
     input_.resume(earlier->refused);
     complain("resuming after " + place_of(at) + ", where an earlier load stopped" +
              (earlier->refused == 0 ? "" : "; that load refused " + counted(earlier->refused, "line")));
@@ -86,7 +87,7 @@ class Load {
       if (!read.ok()) return read.status();
       std::optional<FileRow>& row = *read;
       if (!row) break;
-      const bool is_due = std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1);
+      const bool is_due = is_keeping_due();
       if (Status status = is_due ? stop_if_dropped() : Status(); !status.ok()) return status;
       if (Status status = take(*std::move(row)); !status.ok()) return status;
       input_.show_progress();
@@ -95,10 +96,24 @@ class Load {
     return {};
   }
 
+  bool is_keeping_due() const {
+    return std::chrono::steady_clock::now() - kept_at_ > std::chrono::seconds(1);
+  }
+
+  // The single writes of a batch can take long, and no row is read meanwhile.
+  Status before_gathered_row(const Position& position) {
+    if (stop_row_ != 0 && position.row > stop_row_) return stopped_at_bad_row();
+    if (!dropped_.ok() || !is_keeping_due()) return dropped_;
+    input_.show_progress();
+    keep();
+    return stop_if_dropped();
+  }
+
   // This only stops the load early. The check at the end decides, so this one may fail for other reasons.
-  Status stop_if_dropped() const {
+  Status stop_if_dropped() {
     const Status status = job_.check_bucket_once();
-    return status.reason() == StatusReason::kNoSuchBucket ? status : Status();
+    if (status.reason() == StatusReason::kNoSuchBucket) dropped_ = status;
+    return dropped_;
   }
 
   // The loader repeats a row, or notices its failure, only during a call. The next row of a quiet pipe may be
@@ -112,8 +127,7 @@ class Load {
     const Position& at = input_.position();
     if (row.entry) return loader_.add(at, *std::move(row.entry), std::move(row.text));
     if (!row.fault.ok()) refuse(at, row.text, row.fault);
-    if (stop_row_ == 0) loader_.skip(at);
-    return {};
+    return stop_row_ == 0 ? loader_.skip(at) : Status();
   }
 
   void refuse(const Position& position, const std::string& text, const Status& why) {
@@ -167,10 +181,11 @@ class Load {
   bool keeps_progress_;
   ProgressFile kept_;
   Position done_;
+  Status dropped_;
   uint64_t stop_row_ = 0;             // the bad row that ends a load with --stop-on-error
   std::set<uint64_t> refused_ahead_;  // rows that a resumed load would meet again
   std::chrono::steady_clock::time_point kept_at_ = std::chrono::steady_clock::now();
-  Loader loader_;
+  BatchLoader loader_;
 };
 
 void show_entry(const LoadEntry& entry) {

@@ -39,6 +39,8 @@ class LoadInput {
   // next() calls `work` before it waits long for a pipe, and fails if `work` does.
   void when_quiet(std::function<Status()> work) { file_.when_quiet(std::move(work)); }
 
+  bool may_be_pipe() const { return file_.size() == 0; }
+
   // Of the latest row.
   const Position& position() const { return position_; }
 

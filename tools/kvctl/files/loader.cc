@@ -35,20 +35,20 @@ Status failure_of(uint64_t line, const std::string& key, const Status& last, boo
   return unknown_outcome(where + "an earlier try may have been stored; the last one: " + last.message());
 }
 
-uint64_t bytes_of(const LoadEntry& entry) {
+}  // namespace
+
+uint64_t entry_bytes_of(const LoadEntry& entry) {
   uint64_t bytes = entry.key.size();
   for (const std::string& value : entry.values) bytes += value.size();
   for (const ValueEntry& one : entry.entries) bytes += sizeof one + one.name.size() + one.value.size();
   return bytes;
 }
 
-}  // namespace
-
 bool needs_import(const LoadEntry& entry) {
   constexpr size_t kPutSiblingsMax = 100;
   constexpr uint64_t kPutSiblingsBytesMax = uint64_t{64} << 20;
   return entry.type != ValueType::kString || !entry.expires_at_ms.empty() ||
-         entry.values.size() > kPutSiblingsMax || bytes_of(entry) > kPutSiblingsBytesMax;
+         entry.values.size() > kPutSiblingsMax || entry_bytes_of(entry) > kPutSiblingsBytesMax;
 }
 
 LoaderLimits LoaderLimits::for_timeout(std::chrono::milliseconds timeout) {
@@ -67,15 +67,15 @@ Loader::Loader(Store& store, PutOptions options, const LoaderLimits& limits, Ref
       window_(limits.window, limits.retries, std::bind_front(&Loader::send, this),
               std::bind_front(&Loader::on_answer, this)) {}
 
-Status Loader::add(const Position& position, LoadEntry entry, std::string text) {
+Status Loader::add(const Position& position, LoadEntry entry, std::string text, bool reads_first) {
   lines_.emplace(std::pair(position.line, position.row), std::nullopt);
   const bool is_import = needs_import(entry);
   if (lines_.size() > rows_ahead_max_) window_.drain();
   if (!failure_.ok()) return failure_;
 
-  const BulkWeight weight{.bytes = bytes_of(entry) + text.size()};
+  const BulkWeight weight{.bytes = entry_bytes_of(entry) + text.size()};
   std::string key = entry.key;
-  window_.add({position, std::move(entry), std::move(text), is_import}, weight, std::move(key));
+  window_.add({position, std::move(entry), std::move(text), is_import, reads_first}, weight, std::move(key));
   window_.wait_for_followers();  // The next row of a pipe may be long in coming.
   window_.wait_for_room();
   return failure_;
@@ -105,6 +105,7 @@ void Loader::send(Job& job, Store::Callback<PutReceipt> reply) {
   PutOptions options = options_;
   if (job.entry.values.empty()) return store_.remove(job.entry.key, options, std::move(reply));
   if (job.next_value > 0 && !job.is_consistent) options.context = Context();
+  options.read_first = job.reads_first && job.next_value == 0;
   options.operation_id = job.operation_id;
   options.ttl = job.entry.ttl;
   store_.put(job.entry.key, job.entry.values[job.next_value], options, std::move(reply));
@@ -126,6 +127,8 @@ BulkStep Loader::on_answer(Job& job, const Result<PutReceipt>& answer, bool may_
 // is gone and the value isn't in the record, say) it is put anew in the end: the line must be stored.
 void Loader::note_outcome(Job& job, const Status& status) {
   job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
+  // The bucket's r may need more owners than its w, and the row must not fail for that.
+  if (status.code() == StatusCode::kUnavailable) job.reads_first = false;
   job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
   job.operation_id = !job.is_import && job.repetitions < kRepetitionsMax ? status.operation_id() : "";
 }

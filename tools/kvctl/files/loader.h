@@ -18,6 +18,9 @@
 
 namespace ringkv::tools {
 
+// Returns about the memory that the entry's key and content take.
+uint64_t entry_bytes_of(const LoadEntry& entry);
+
 // Whether puts can't store the entry.
 bool needs_import(const LoadEntry& entry);
 
@@ -51,8 +54,9 @@ class Loader {
 
   // Waits while too much is under way, and while an earlier entry of the same key is: the later one must win.
   // An error ends the load, and finish() then waits for what is under way.
-  // `text` is only handed back with a refusal.
-  Status add(const Position& position, LoadEntry entry, std::string text = "");
+  // `text` is only handed back with a refusal. `reads_first` is for an entry that some owners may already
+  // have from a bulk import. A blind put at another owner would become a sibling of that.
+  Status add(const Position& position, LoadEntry entry, std::string text = "", bool reads_first = false);
 
   // A line without an entry: it counts as acknowledged.
   void skip(const Position& position);
@@ -70,6 +74,7 @@ class Loader {
     LoadEntry entry;
     std::string text;
     bool is_import = false;
+    bool reads_first = false;
     bool is_begun = false;
     size_t next_value = 0;
     bool is_consistent = false;     // The receipt of the first value tells it.

@@ -8,7 +8,7 @@
 #include "ringkv/bulk_remove.h"
 #include "ringkv/text.h"
 #include "tools/common/units.h"
-#include "tools/kvctl/files/loader.h"
+#include "tools/kvctl/files/batch_loader.h"
 #include "tools/kvctl/files/preflight.h"
 #include "tools/kvctl/redis/load_redis.h"
 #include "tools/kvctl/redis/report.h"
@@ -78,12 +78,10 @@ class RedisLoad {
         report_(verb) {
     for (const RedisServer& server : servers_) keys_expected_ += server.keys;
     if (!writes_keys(mode_)) return;
-    loader_.emplace(
-        session->store(), session->put_options(), LoaderLimits::for_timeout(session->target().timeout),
-        [this](const Position&, const std::string& key, const Status& why) {
-          report_.refuse(key, why.message());
-        },
-        clock_);
+    loader_.emplace(*session, *job, clock_,
+                    [this](const Position&, const std::string& key, const Status& why) {
+                      report_.refuse(key, why.message());
+                    });
   }
 
   int run() {
@@ -243,7 +241,7 @@ class RedisLoad {
   CommandUsage usage_;
   StoredKeys stored_;
   ReadGaps gaps_;
-  std::optional<Loader> loader_;
+  std::optional<BatchLoader> loader_;
 };
 
 }  // namespace
