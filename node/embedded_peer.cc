@@ -293,7 +293,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     if (get != nullptr && request.caller_waits && request.timeout > Duration()) {
       if (std::optional<ClientReply> reply = local_reader_.get(*get)) return done(*std::move(reply));
     }
-    if (inline_writes_ && is_quick(request) && write_inline(request, done)) return;
+    if (inline_writes_ && waits_for_this_node(request) && write_inline(request, done)) return;
     if (!is_quick(request) || is_spinning_.exchange(true))
       return submit_to_loop(std::move(request), std::move(done));
     // Only one caller spins, because more would take the cores from the threads that do the work.
@@ -325,10 +325,14 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     return true;
   }
 
+  bool waits_for_this_node(const ClientRequest& request) const {
+    return request.caller_waits && is_alone_.load(std::memory_order_relaxed);
+  }
+
   // Whether the caller blocks for a request that waits neither for a sync nor for another node.
   bool is_quick(const ClientRequest& request) const {
     const auto* put = std::get_if<ClientPut>(&request.body);
-    return request.caller_waits && is_alone_.load(std::memory_order_relaxed) &&
+    return waits_for_this_node(request) &&
            (put == nullptr || put->durability.value_or(durability_) == Durability::kBuffered);
   }
 

@@ -57,6 +57,7 @@ struct AsioRuntime::Impl {
     kCommitThread,   // The loop's thread does a brief job. If that takes too long, the commit thread turns.
   };
   struct Job {
+    BriefWork kind;
     Task work;
     Task then;
   };
@@ -123,9 +124,10 @@ struct AsioRuntime::Impl {
       if (runner == Runner::kLoopUntilIdle && !has_work() && is_idle()) leave_sockets_to_callers(lock);
       CHECK(is_run_by_loop());
       const Time began_at = wait_and_serve(lock, room, std::nullopt);
-      if (!brief_pace.is_quick(began_at)) {
+      const bool may_sync = brief_pace.allows(BriefWork::kSync, began_at) && !has_work();
+      if (!brief_pace.allows(BriefWork::kWrite, began_at)) {
         hand_over_and_send();
-      } else if (std::optional<Job> job = hand_over_and_take_brief_job()) {
+      } else if (std::optional<Job> job = hand_over_and_take_brief_job(may_sync)) {
         do_job_on_loop_thread(lock, *job);
       }
       end_turn(began_at);
@@ -137,6 +139,8 @@ struct AsioRuntime::Impl {
     do_brief_work(lock, job);
     CHECK(runner == Runner::kCommitThread);
     runner = Runner::kLoop;
+    // The next turn first polls the sockets, and so sees whether input has arrived during the sync.
+    if (job.kind == BriefWork::kSync) return leave_brief_job_to_loop(job);
     finish_brief_job(job);
   }
 
@@ -197,7 +201,7 @@ struct AsioRuntime::Impl {
 
   void turn_with_write(Lock& lock, const Task& task) {
     const Time began_at = begin_turn_with(task);
-    if (std::optional<Job> job = hand_over_and_take_brief_job()) {
+    if (std::optional<Job> job = hand_over_and_take_brief_job(/*may_sync=*/true)) {
       do_brief_work(lock, *job);
       const bool have_other_calls_come = stopping || !is_idle();
       if (have_other_calls_come) {
@@ -262,6 +266,7 @@ struct AsioRuntime::Impl {
   Time begin_turn_with(Events events) {
     ++turns.number;
     polled_at = now();
+    if (!events.empty()) note_arrival();
     for (const SocketPoller::Event& event : events) transport.on_ready(event);
     return polled_at;
   }
@@ -298,8 +303,9 @@ struct AsioRuntime::Impl {
 
   // --- Brief jobs. The thread that takes one has borrowed the commit lane.
 
-  std::optional<Job> hand_over_and_take_brief_job() {
+  std::optional<Job> hand_over_and_take_brief_job(bool may_sync) {
     std::optional<Job> job;
+    takes_sync = may_sync;
     place_for_brief_job = &job;
     handler->on_turn_end();
     place_for_brief_job = nullptr;
@@ -314,7 +320,7 @@ struct AsioRuntime::Impl {
     const Duration took = time_of(job.work);
     job.work = nullptr;
     lock.lock();
-    brief_pace.note(took, now());
+    brief_pace.note(job.kind, took, now());
   }
 
   void finish_brief_job(const Job& job) {
@@ -327,6 +333,17 @@ struct AsioRuntime::Impl {
   void leave_brief_job_to_loop(Job& job) {
     post_own([this, then = std::exchange(job.then, nullptr)] { finish(then); });
     lane(Lane::kCommit).give_back();
+  }
+
+  void note_arrival() { has_arrival.store(true, std::memory_order_relaxed); }
+
+  // Makes the continuation of a sync report whether anything has arrived since this call.
+  Task watching_arrivals(Task then) {
+    has_arrival.store(false, std::memory_order_relaxed);
+    return [this, then = std::move(then)] {
+      if (has_arrival.load(std::memory_order_relaxed)) brief_pace.note_arrival_during_sync(now());
+      then();
+    };
   }
 
   static Duration time_of(const Task& work) {
@@ -378,16 +395,18 @@ struct AsioRuntime::Impl {
     });
   }
 
-  void run_brief(Task&& work, Task&& then) {
-    if (place_for_brief_job != nullptr && !stopping && lane(Lane::kCommit).try_borrow()) {
-      *place_for_brief_job = {std::move(work), std::move(then)};
+  void run_brief(BriefWork kind, Task&& work, Task&& then) {
+    if (kind == BriefWork::kSync) then = watching_arrivals(std::move(then));
+    const bool is_wanted = place_for_brief_job != nullptr && (kind == BriefWork::kWrite || takes_sync);
+    if (is_wanted && !stopping && lane(Lane::kCommit).try_borrow()) {
+      *place_for_brief_job = {kind, std::move(work), std::move(then)};
       return;
     }
     const auto took = std::make_shared<Duration>();
     run(
         Lane::kCommit, [took, work = std::move(work)] { *took = time_of(work); },
-        [this, took, then = std::move(then)] {
-          brief_pace.note(*took, now());
+        [this, kind, took, then = std::move(then)] {
+          brief_pace.note(kind, *took, now());
           then();
         });
   }
@@ -425,6 +444,7 @@ struct AsioRuntime::Impl {
   std::array<WorkLane, 2> lanes;
   std::atomic<bool> caller_has_come = false;  // since the loop's thread last looked
   std::atomic<bool> stays_awake = false;
+  std::atomic<bool> has_arrival = false;  // a program's post or a socket's event, since the last sync began
   std::thread loop;
   std::thread connector;
   bool stopped = false;  // of whoever owns the runtime
@@ -445,6 +465,7 @@ struct AsioRuntime::Impl {
   Time keeps_sockets_until;
   BriefWorkPace brief_pace;
   std::optional<Job>* place_for_brief_job = nullptr;  // during an on_turn_end() whose thread takes one
+  bool takes_sync = false;                            // That thread would also take a sync.
 };
 
 AsioRuntime::AsioRuntime(std::string thread_name, unsigned read_workers)
@@ -462,6 +483,7 @@ void AsioRuntime::admit_callers(std::function<bool()> is_idle) { impl_->is_idle 
 void AsioRuntime::start(LoopHandler& handler) { impl_->start(handler); }
 void AsioRuntime::stop() { impl_->stop(); }
 void AsioRuntime::post(std::function<void()> task) {
+  impl_->note_arrival();
   impl_->inbox.post(TaskInbox::Origin::kProgram, std::move(task));
 }
 bool AsioRuntime::run_on_this_thread(const std::function<void()>& task) {
@@ -517,8 +539,8 @@ void AsioRuntime::run(Lane lane, std::function<void()> work, std::function<void(
   impl_->run(lane, std::move(work), std::move(then));
 }
 
-void AsioRuntime::run_brief(std::function<void()> work, std::function<void()> then) {
-  impl_->run_brief(std::move(work), std::move(then));
+void AsioRuntime::run_brief(BriefWork kind, std::function<void()> work, std::function<void()> then) {
+  impl_->run_brief(kind, std::move(work), std::move(then));
 }
 
 }  // namespace ringkv

@@ -105,8 +105,9 @@ class AsioRuntime final : public Clock, public Executor {
 
   void run(Lane lane, std::function<void()> work, std::function<void()> then) override;
   // When on_turn_end() calls this, the loop's thread does the work once the turn's output has left. The
-  // commit thread does it instead if it has other work, or if brief work has lately been slow.
-  void run_brief(std::function<void()> work, std::function<void()> then) override;
+  // commit thread does it instead if it has other work, or if brief work has lately been slow. It also
+  // takes a sync if the loop has other work, or if a post or input has lately arrived during a sync.
+  void run_brief(BriefWork kind, std::function<void()> work, std::function<void()> then) override;
 
  private:
   struct Impl;

@@ -12,6 +12,9 @@ enum class Lane {
   kRead,    // a few threads: reads that missed the cache; order isn't kept
 };
 
+// A sync takes much longer than a write, so stricter rules say when the loop may wait for one.
+enum class BriefWork { kWrite, kSync };
+
 class Executor {
  public:
   virtual ~Executor() = default;
@@ -20,8 +23,8 @@ class Executor {
   // the loop. Neither may throw.
   virtual void run(Lane lane, std::function<void()> work, std::function<void()> then) = 0;
 
-  // Like run() on Lane::kCommit, for work that usually takes less time than waking a thread does.
-  virtual void run_brief(std::function<void()> work, std::function<void()> then) {
+  // Like run() on Lane::kCommit, for work that usually takes little more time than waking a thread does.
+  virtual void run_brief(BriefWork /*kind*/, std::function<void()> work, std::function<void()> then) {
     run(Lane::kCommit, std::move(work), std::move(then));
   }
 };

@@ -192,9 +192,9 @@ struct Options {
   // The HTTP port closes a connection that has been idle for this long. It is between 1 s and 24 hours.
   std::chrono::milliseconds http_idle_timeout{60'000};
 
-  // If this Db is the only member of its cluster, a blocking buffered write may run on the caller's thread.
-  // That is faster. But if the disk hangs, that caller waits as long as the disk does, whatever its timeout
-  // is.
+  // If this Db is the only member of its cluster, a blocking write may run on the caller's thread, with its
+  // sync. That is faster. But if the disk hangs, that caller waits as long as the disk does, whatever its
+  // timeout is.
   bool inline_writes = false;
 
   // Opens a new, empty store that touches no file, for tests (docs/embedding.md). Its data is lost when it is

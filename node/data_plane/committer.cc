@@ -13,6 +13,11 @@ constexpr size_t kBriefBatchBytesMax = size_t{8} << 10;
 // The rest of a second is left for the next tick and for the sync itself.
 constexpr Duration kBufferedSyncDelay = std::chrono::milliseconds(750);
 
+bool must_sync(const Commit& commit) {
+  if (planted(Plant::kSkipFsync)) return false;
+  return commit.sync;
+}
+
 }  // namespace
 
 void Committer::after_commit(std::function<void()> then) { waiting_.emplace_back(std::move(then)); }
@@ -33,9 +38,16 @@ void Committer::on_turn_end() {
   const Commit& commit = write->commit;
   stalls_.on_write_begun(commit.bytes);
   sync_due_at_ = commit.sync ? Time::max() : std::min(sync_due_at_, began_at_ + kBufferedSyncDelay);
-  if (!commit.sync && !commit.complete && commit.batch->bytes() <= kBriefBatchBytesMax)
-    return write_briefly(write);
+  if (is_brief(commit)) return write_briefly(write);
   write_on_commit_thread(write);
+}
+
+// A sync also has to write the buffered batches before it. Several keys are a sign of several writers, whose
+// next batch the loop should prepare meanwhile.
+bool Committer::is_brief(const Commit& commit) const {
+  if (commit.complete) return false;
+  if (!commit.sync) return commit.batch->bytes() <= kBriefBatchBytesMax;
+  return commit.keys.size() == 1 && unsynced_bytes_ + commit.batch->bytes() <= kBriefBatchBytesMax;
 }
 
 void Committer::abandon() {
@@ -46,7 +58,10 @@ void Committer::abandon() {
 
 void Committer::write_briefly(const std::shared_ptr<Write>& write) {
   jobs_.run_brief(
-      [write](Engine& engine) { write->status = engine.write_unless_stalled(*write->commit.batch); },
+      write->commit.sync ? BriefWork::kSync : BriefWork::kWrite,
+      [write](Engine& engine) {
+        write->status = engine.write_unless_stalled(*write->commit.batch, must_sync(write->commit));
+      },
       [this, write] {
         if (write->status || is_abandoned_)
           return on_written(write->commit, write->status.value_or(Status()));
@@ -60,9 +75,7 @@ void Committer::write_on_commit_thread(const std::shared_ptr<Write>& write) {
       [write](Engine& engine) {
         const Commit& commit = write->commit;
         const Status completed = commit.complete ? commit.complete(engine, *commit.batch) : Status();
-        bool syncs = commit.sync;
-        if (planted(Plant::kSkipFsync)) syncs = false;
-        write->status = completed.ok() ? engine.write(*commit.batch, syncs) : completed;
+        write->status = completed.ok() ? engine.write(*commit.batch, must_sync(commit)) : completed;
       },
       [this, write] { on_written(write->commit, write->status.value_or(Status())); });
 }
@@ -92,6 +105,7 @@ void Committer::on_written(const Commit& commit, Status status) {
     return observer_.on_commit_failed(std::move(status));
   }
   ++commits_;
+  unsynced_bytes_ = commit.sync ? 0 : unsynced_bytes_ + commit.bytes;
   note_progress(commit);
   const Duration took = clock_.now() - began_at_;
   store_.committed(commit);

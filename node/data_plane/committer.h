@@ -78,6 +78,7 @@ class Committer {
     std::optional<Status> status = {};  // It stays empty if a brief write would have stalled.
   };
 
+  bool is_brief(const Commit& commit) const;
   void write_briefly(const std::shared_ptr<Write>& write);
   void write_on_commit_thread(const std::shared_ptr<Write>& write);
   void on_written(const Commit& commit, Status status);
@@ -96,6 +97,7 @@ class Committer {
   bool is_paused_ = false;
   Time began_at_;
   Time sync_due_at_ = Time::max();  // when the buffered batches must be synced
+  size_t unsynced_bytes_ = 0;       // of those batches
   BatchNumber last_write_batch_ = 0;
   BatchNumber synced_write_batch_ = 0;
   uint64_t commits_ = 0;

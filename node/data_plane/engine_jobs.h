@@ -28,9 +28,9 @@ class EngineJobs {
         lane, [engine = engine_, work = std::move(work)] { work(*engine); }, counted(std::move(then)));
   }
   template <class Work, class Then>
-  void run_brief(Work work, Then then) {
-    executor_.run_brief([engine = engine_, work = std::move(work)] { work(*engine); },
-                        counted(std::move(then)));
+  void run_brief(BriefWork kind, Work work, Then then) {
+    executor_.run_brief(
+        kind, [engine = engine_, work = std::move(work)] { work(*engine); }, counted(std::move(then)));
   }
 
   bool is_busy() const { return running_ > 0; }

@@ -82,9 +82,9 @@ class Engine {
   // The batch is empty afterwards, for reuse. OUT_OF_SPACE, CORRUPTION, or UNAVAILABLE for any other reason.
   // After a failure the engine refuses further writes: what reached the disk is known only after a reopen.
   virtual Status write(Batch& batch, bool sync) = 0;
-  // The same without a sync, unless the engine would hold the write back until it has flushed or compacted.
+  // The same, unless the engine would hold the write back until it has flushed or compacted.
   // It then returns nothing, and leaves the batch as it is.
-  virtual std::optional<Status> write_unless_stalled(Batch& batch) { return write(batch, false); }
+  virtual std::optional<Status> write_unless_stalled(Batch& batch, bool sync) { return write(batch, sync); }
 
   // Any thread. May wait for the disk. kFound or kAbsent. CORRUPTION names the damaged file.
   virtual Result<Lookup> get(Family family, std::string_view key, std::string& value) = 0;

@@ -165,9 +165,9 @@ class MemoryEngine final : public Engine {
 
   std::unique_ptr<Batch> new_batch() override;
   Status write(Batch& batch, bool sync) override;
-  std::optional<Status> write_unless_stalled(Batch& batch) override {
+  std::optional<Status> write_unless_stalled(Batch& batch, bool sync) override {
     if (disk_.stalls_writes_) return std::nullopt;
-    return write(batch, false);
+    return write(batch, sync);
   }
   Result<Lookup> get(Family family, std::string_view key, std::string& value) override;
   Result<Lookup> get_cached(Family family, std::string_view key, std::string& value) override;

@@ -115,8 +115,9 @@ class RocksdbEngine final : public Engine {
     return write_with(options, batch).value_or(Status());  // It always has a result without no_slowdown.
   }
 
-  std::optional<Status> write_unless_stalled(Batch& batch) override {
+  std::optional<Status> write_unless_stalled(Batch& batch, bool sync) override {
     rocksdb::WriteOptions options;
+    options.sync = sync;
     options.no_slowdown = true;
     return write_with(options, batch);
   }

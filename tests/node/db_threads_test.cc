@@ -120,18 +120,23 @@ int64_t bytes_written_by_this_thread() {
   return -1;
 }
 
+bool is_put_written_by_this_thread(Db& db, Durability durability) {
+  std::this_thread::sleep_for(std::chrono::milliseconds(1));  // The loop ends its turn meanwhile.
+  const int64_t before = bytes_written_by_this_thread();
+  EXPECT_TRUE(db.put("k", std::string(1000, 'v'), {.durability = durability}).ok());
+  return bytes_written_by_this_thread() >= before + 1000;
+}
+
 TEST_F(InlineWrites, TheCallerWritesToTheDiskOnlyWithTheOption) {
   if (bytes_written_by_this_thread() < 0) GTEST_SKIP() << "the kernel has no I/O accounting";
   for (const bool inline_writes : {false, true}) {
     const std::unique_ptr<Db> db = open(inline_writes);
-    bool has_written = false;
-    for (int i = 0; i < (inline_writes ? 10'000 : 50) && !has_written; ++i) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));  // The loop ends its turn meanwhile.
-      const int64_t before = bytes_written_by_this_thread();
-      ASSERT_TRUE(db->put("k", std::string(1000, 'v')).ok());
-      has_written = bytes_written_by_this_thread() >= before + 1000;
+    for (const Durability durability : {Durability::kBuffered, Durability::kSynced}) {
+      bool has_written = false;
+      for (int i = 0; i < (inline_writes ? 10'000 : 50) && !has_written; ++i)
+        has_written = is_put_written_by_this_thread(*db, durability);
+      EXPECT_EQ(has_written, inline_writes);
     }
-    EXPECT_EQ(has_written, inline_writes);
   }
 }
 

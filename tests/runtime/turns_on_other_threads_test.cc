@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <future>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -40,16 +41,16 @@ class TurnsOnOtherThreads : public testing::Test, private LoopHandler {
   }
 
   // Returns the thread that has done the work, once its continuation has run.
-  std::future<std::thread::id> post_brief_work(const Task& work) {
+  std::future<std::thread::id> post_brief_work(const Task& work, BriefWork kind = BriefWork::kWrite) {
     const auto worker = std::make_shared<std::thread::id>();
     const auto done = std::make_shared<std::promise<std::thread::id>>();
     const Task noted = [worker, work] {
       *worker = get_id();
       work();
     };
-    runtime.post([this, noted, worker, done] {
-      at_turn_end = [this, noted, worker, done] {
-        runtime.run_brief(noted, [worker, done] { done->set_value(*worker); });
+    runtime.post([this, kind, noted, worker, done] {
+      at_turn_end = [this, kind, noted, worker, done] {
+        runtime.run_brief(kind, noted, [worker, done] { done->set_value(*worker); });
       };
     });
     return done->get_future();
@@ -60,9 +61,25 @@ class TurnsOnOtherThreads : public testing::Test, private LoopHandler {
     while (!runtime.run_on_this_thread(task)) std::this_thread::yield();
   }
 
-  void write(const Task& work, const Task& then) {
-    const Task task = [&] { at_turn_end = [&] { runtime.run_brief(work, then); }; };
+  void write(const Task& work, const Task& then, BriefWork kind = BriefWork::kWrite) {
+    const Task task = [&] { at_turn_end = [&] { runtime.run_brief(kind, work, then); }; };
     while (!runtime.write_on_this_thread(task)) std::this_thread::yield();
+  }
+
+  // A sync during which `arrive` runs is followed at once by another. Returns the thread of the second one,
+  // or nothing if the machine was so slow that the pause may have ended before it.
+  std::optional<std::thread::id> thread_of_sync_after(const Task& arrive) {
+    const Time began_at = runtime.now();
+    post_brief_work(arrive, BriefWork::kSync).wait();
+    const std::thread::id thread = post_brief_work([] {}, BriefWork::kSync).get();
+    if (runtime.now() - began_at >= std::chrono::milliseconds(20)) return std::nullopt;
+    return thread;
+  }
+
+  void expect_that_it_pauses_syncs(const Task& arrive) {
+    std::optional<std::thread::id> thread;
+    while (!thread) thread = thread_of_sync_after(arrive);
+    EXPECT_NE(*thread, loop_thread);
   }
 
   EventLog events;
@@ -91,6 +108,7 @@ TEST_F(TurnsOnOtherThreads, TheLoopDoesBriefWorkAfterItsOutputHasLeft) {
     runtime.transport().output(events.accepted[0]) += "copy";
     at_turn_end = [&] {
       runtime.run_brief(
+          BriefWork::kWrite,
           [&] {
             received = other.receive(4);
             worker.set_value(get_id());
@@ -111,10 +129,12 @@ TEST_F(TurnsOnOtherThreads, BriefWorkKeepsTheOrderOfTheCommitLane) {
 
   runtime.post([&] {
     at_turn_end = [&] {
-      runtime.run_brief([&] { order.push_back(1); }, [] {});
+      runtime.run_brief(
+          BriefWork::kWrite, [&] { order.push_back(1); }, [] {});
       runtime.run(
           Lane::kCommit, [&] { order.push_back(2); }, [] {});
-      runtime.run_brief([&] { order.push_back(3); }, [&] { done.set_value(); });
+      runtime.run_brief(
+          BriefWork::kWrite, [&] { order.push_back(3); }, [&] { done.set_value(); });
     };
   });
 
@@ -151,12 +171,39 @@ TEST_F(TurnsOnOtherThreads, TheCommitThreadTakesOverAfterSlowWork) {
   EXPECT_NE(post_brief_work([] {}).get(), loop_thread);
 }
 
+TEST_F(TurnsOnOtherThreads, TheLoopMakesALoneSyncAndServesWhileItHangs) {
+  start();
+
+  const Task hang = [this] { EXPECT_NE(thread_of_a_post(), loop_thread); };
+
+  EXPECT_EQ(post_brief_work(hang, BriefWork::kSync).get(), loop_thread);
+}
+
+TEST_F(TurnsOnOtherThreads, APostDuringASyncLeavesTheNextSyncToTheCommitThread) {
+  start();
+
+  expect_that_it_pauses_syncs([this] { runtime.post([] {}); });
+}
+
+TEST_F(TurnsOnOtherThreads, InputDuringASyncLeavesTheNextSyncToTheCommitThread) {
+  start();
+  RawSocket other(address);
+  ASSERT_TRUE(events.wait_until([this] { return !events.accepted.empty(); }));
+
+  expect_that_it_pauses_syncs([&] { EXPECT_TRUE(other.send("get")); });
+}
+
 // A write that hangs would keep the caller beyond its deadline.
 TEST_F(TurnsOnOtherThreads, ACallerDoesNoBriefWork) {
   start();
   std::promise<std::thread::id> worker;
 
-  call([&] { at_turn_end = [&] { runtime.run_brief([&] { worker.set_value(get_id()); }, [] {}); }; });
+  call([&] {
+    at_turn_end = [&] {
+      runtime.run_brief(
+          BriefWork::kWrite, [&] { worker.set_value(get_id()); }, [] {});
+    };
+  });
 
   EXPECT_NE(worker.get_future().get(), get_id());
   runtime.stop();
@@ -203,9 +250,10 @@ TEST_F(TurnsOnOtherThreads, AWritingCallerDoesBriefWorkAndItsContinuation) {
   const Task note = [&] { threads.push_back(get_id()); };
 
   write(note, note);
+  write(note, note, BriefWork::kSync);
 
   runtime.stop();
-  EXPECT_EQ(threads, std::vector(2, get_id()));
+  EXPECT_EQ(threads, std::vector(4, get_id()));
 }
 
 TEST_F(TurnsOnOtherThreads, TheLoopServesWhileAWritingCallerHangsAndKeepsTheCallbacks) {

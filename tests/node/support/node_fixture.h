@@ -103,7 +103,12 @@ class NodeFixture {
     void run(Lane, std::function<void()> job, std::function<void()> then) override {
       jobs.emplace_back(std::move(job), std::move(then));
     }
+    void run_brief(BriefWork kind, std::function<void()> job, std::function<void()> then) override {
+      if (kind == BriefWork::kSync) ++brief_syncs;
+      run(Lane::kCommit, std::move(job), std::move(then));
+    }
     std::deque<std::pair<std::function<void()>, std::function<void()>>> jobs;
+    size_t brief_syncs = 0;
   };
 
   MemoryDisk disk;

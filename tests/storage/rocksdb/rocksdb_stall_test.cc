@@ -50,7 +50,7 @@ TEST(RocksdbStall, AWriteThatWouldWaitIsLeftForLater) {
   for (int i = 0; i < 2000 && written && written->ok(); ++i) {
     key = "key number " + std::to_string(i);
     batch->put(Family::kData, key, value);
-    written = engine.write_unless_stalled(*batch);
+    written = engine.write_unless_stalled(*batch, /*sync=*/false);
   }
   const Result<Lookup> while_stalled = engine.get(Family::kData, key, found);
   disk->release();
