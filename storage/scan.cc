@@ -18,6 +18,7 @@ constexpr size_t kRecordsSeenMax = 20'000;
 constexpr size_t kSeenBytesMax = size_t{16} << 20;
 // The coordinator mostly discards the records beyond those that it needs, so larger ones aren't read.
 constexpr size_t kSpareRecordBytesMax = 1024;
+constexpr size_t kReservedRecordsMax = 1024;
 
 // Neighbouring partitions are one range of storage keys.
 struct KeyRange {
@@ -66,6 +67,7 @@ class Walk {
   Walk(Engine& engine, const ScanStep& step) : engine_(engine), step_(step) { slice_.last = step.after; }
 
   Result<ScanSlice> run() {
+    slice_.records.reserve(std::min(step_.records_max, kReservedRecordsMax));
     for (const KeyRange& range : ranges_of(step_)) {
       if (Status status = step_.sum_leaves ? walk_and_sum(range) : walk(range); !status.ok()) return status;
       if (full()) break;
@@ -179,33 +181,33 @@ class Walk {
     if (!parts) return corruption(cat("record under ", display_key(storage_key), " has no key"));
     if (!is_wanted(*parts)) return {};
     if (step_.compares()) return take_fingerprint(*parts, bytes);
-    if (const std::optional<PlainValue> plain = step_.values ? plain_value_of(bytes) : std::nullopt) {
-      add({std::string(storage_key), std::string(bytes), plain->stripped});
+    outline_.clear();
+    if (const std::optional<PlainValue> plain = plain_value_of(bytes)) {
+      if (!step_.values) encode_without_value(bytes, *plain, outline_);
+      add({storage_key, step_.values ? bytes : outline_, plain->stripped});
       return {};
     }
     Result<RecordOutline> outline = decode_record_outline(bytes);
     if (!outline.ok()) return damage_of(*parts, outline.status());
-    ScanRecord record{std::string(storage_key), {}, outline->head.context.stripped};
-    if (step_.values || (step_.whole_intents && encodes_intent(bytes))) {
-      record.bytes = bytes;
-    } else {
-      const RecordHead& head = outline->head;
-      encode_record({head.context, std::move(outline->versions)}, head.hash, head.content_bytes,
-                    record.bytes);
-    }
-    add(std::move(record));
+    const RecordHead& head = outline->head;
+    const bool stays_whole = step_.values || (step_.whole_intents && encodes_intent(bytes));
+    if (!stays_whole)
+      encode_record({head.context, std::move(outline->versions)}, head.hash, head.content_bytes, outline_);
+    add({storage_key, stays_whole ? bytes : outline_, head.context.stripped});
     return {};
   }
 
-  void add(ScanRecord record) {
+  void add(const ScanRecord& record) {
     bytes_ += record.storage_key.size() + record.bytes.size();
-    slice_.records.push_back(std::move(record));
+    ByteArena& arena = slice_.arena;
+    slice_.records.push_back({arena.keep(record.storage_key), arena.keep(record.bytes), record.stripped});
   }
 
   Engine& engine_;
   const ScanStep& step_;
   ScanSlice slice_;
   std::vector<TokenFingerprint> found_;  // only in a comparison
+  std::string outline_;  // It holds the present record without its values, and keeps its memory for the next.
   size_t bytes_ = 0;
 };
 

@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "base/byte_arena.h"
 #include "base/requests/scan_selection.h"
 #include "base/ring/token.h"
 #include "ringkv/status.h"
@@ -45,10 +47,11 @@ struct ScanStep {
   bool reads_all_buckets() const { return selection && selection->all_buckets; }
 };
 
+// The views point into the arena of the slice.
 struct ScanRecord {
-  std::string storage_key;
-  std::string bytes;      // encoded
-  bool stripped = false;  // its context must be filled before it leaves the node
+  std::string_view storage_key;
+  std::string_view bytes;  // encoded
+  bool stripped = false;   // its context must be filled before it leaves the node
 };
 
 struct ScanSlice {
@@ -60,6 +63,7 @@ struct ScanSlice {
   uint64_t records_seen = 0;
   uint64_t bytes_seen = 0;
   ExpiredKeys expired = {};  // only for ScanStep::expiries
+  ByteArena arena = {};
 };
 
 // A comparison never ends within a token. These are the tokens that the step has yet to compare.

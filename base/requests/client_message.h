@@ -61,7 +61,7 @@ struct ClientReply {
   std::string seen;
   std::string outcome = {};   // of an update: an encoded UpdateOutcome (base/requests/update_codec.h)
   RequestTiming timing = {};  // The client protocol does not carry it.
-  uint64_t counted_keys = 0;  // only for ClientScan::counts
+  uint64_t counted_keys = 0;  // only for ClientScan::counts and ClientScan::packs_entries
 };
 
 // ---- These work like std::get_if and its relatives, but also find the administrative kinds of a body.

@@ -143,6 +143,9 @@ struct ClientScan {
   // The keys of the page are counted in ClientReply::counted_keys instead of being listed. A node of release
   // 0.7.0 skips this field and lists them (base/requests/key_count.h).
   bool counts = false;
+  // Only within a process. The coordinator may put the first entries of the page into ClientReply::outcome
+  // (base/requests/packed_entries.h), and their number into ClientReply::counted_keys.
+  bool packs_entries = false;
 
   // Only the scan of an index, or of one group of an ordered bucket, may have them.
   bool has_range_options() const { return !from.empty() || !until.empty() || reverse; }

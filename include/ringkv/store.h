@@ -315,12 +315,18 @@ class ScanRange {
   struct NextPage;
 
   void advance();
-  Result<ScanPage> fetch();
+  void unpack_entry();
+  Status turn_page();
+  ClientReply fetch();
+  void ask_for_page(std::function<void(ClientReply)> done);
 
   Store* store_;
   ScanOptions options_;  // its `after` is the cursor of the next page
+  std::string packed_;   // These entries of the page come before those in `page_`.
+  size_t next_packed_ = 0;
   std::vector<ScanEntry> page_;
   size_t next_in_page_ = 0;
+  size_t entries_of_page_ = 0;
   bool begun_ = false;
   bool last_page_ = false;
   std::optional<Result<ScanEntry>> current_;  // nothing at the end
@@ -434,8 +440,8 @@ class Store {
   // Keeps those keys in this process. It returns once the mirror is complete.
   Result<Mirror> mirror(const MirrorOptions& options);
 
-  // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page. Only
-  // the first page may wait.
+  // Walks all pages of a scan. `limit` is the size of a page, and `timeout` applies to each page. Without
+  // a limit, the first page has 100 entries, and the later ones grow. Only the first page may wait.
   ScanRange scan_all(ScanOptions options = {}) { return {*this, std::move(options)}; }
 
   // These two keep many requests in flight, and return one result for each key, in the order given. They are
@@ -503,6 +509,7 @@ class Store {
   friend class Admin;
   friend class BackupRequests;
   friend class Cut;
+  friend class ScanRange;
   friend class WholeKeys;
   // Hands one request over; the callback gets the reply or why there is none.
   virtual void submit(struct ClientRequest request, std::function<void(struct ClientReply)> done) = 0;

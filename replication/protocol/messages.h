@@ -8,9 +8,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
+#include "base/byte_arena.h"
 #include "base/ids.h"
 #include "base/one_of.h"
 #include "base/outbox.h"
@@ -279,9 +281,10 @@ struct ReplicaScan {
 };
 
 struct ReplicaScanReply {
+  // The views point into `arena`.
   struct Entry {
-    std::string storage_key;
-    SharedBytes record;  // encoded, its context filled
+    std::string_view storage_key;
+    std::string_view record;  // encoded, its context filled
   };
 
   RequestNumber request = 0;
@@ -303,6 +306,7 @@ struct ReplicaScanReply {
   bool selected = false;                    // The scan had a selection. Members of release 0.7.0 demand this.
   std::vector<Token> changed = {};          // as in ScanSlice
   std::vector<PartitionCount> counts = {};  // in order; only of the partitions that need no scan
+  ByteArena arena = {};
 };
 
 // To the best owner of its key, once: serve it as its coordinator.

@@ -48,12 +48,12 @@ void add_erased(std::map<std::string, CausalContext> erased, const ScanBounds& b
                 ReplicaScanReply& reply) {
   if (erased.empty()) return;
   std::vector<ReplicaScanReply::Entry>& entries = reply.entries;
-  for (const ReplicaScanReply::Entry& entry : entries) erased.erase(entry.storage_key);
+  for (const ReplicaScanReply::Entry& entry : entries) erased.erase(std::string(entry.storage_key));
   for (auto& [storage_key, context] : erased) {
     if (!reply.at_end && bounds.precedes(reply.last, storage_key)) continue;
-    auto bytes = std::make_shared<std::string>();
-    encode_record({std::move(context), {}}, {}, 0, *bytes);
-    entries.push_back({storage_key, std::move(bytes)});
+    std::string bytes;
+    encode_record({std::move(context), {}}, {}, 0, bytes);
+    entries.push_back({reply.arena.keep(storage_key), reply.arena.keep(bytes)});
   }
   std::sort(entries.begin(), entries.end(), [&bounds](const auto& a, const auto& b) {
     return bounds.precedes(a.storage_key, b.storage_key);
@@ -496,6 +496,7 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.at_end = read.slice.at_end;
   reply.selected = scan.has_selection;
   reply.changed = std::move(read.slice.changed);
+  reply.arena = std::move(read.slice.arena);
   reply.entries.reserve(read.slice.records.size());
   size_t filled_bytes = 0;
   for (ScanRecord& found : read.slice.records) {
@@ -512,17 +513,17 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
       const Result<RecordHead> head = decode_record_head(found.bytes);
       CHECK(record.ok() && head.ok());  // the worker has decoded it
       store_.restore(record->context, mark_for(scan, found.storage_key));
-      found.bytes.clear();
-      encode_record(*record, head->hash, head->content_bytes, found.bytes);
+      std::string filled;
+      encode_record(*record, head->hash, head->content_bytes, filled);
+      found.bytes = reply.arena.keep(filled);
       filled_bytes += found.bytes.size();
     }
-    reply.entries.push_back(
-        {std::move(found.storage_key), std::make_shared<const std::string>(std::move(found.bytes))});
+    reply.entries.push_back({found.storage_key, found.bytes});
   }
   add_erased(std::move(scan.erased_meanwhile), scan.bounds, reply);
   size_t bytes = 0;
   for (const ReplicaScanReply::Entry& entry : reply.entries)
-    bytes += entry.storage_key.size() + entry.record->size();
+    bytes += entry.storage_key.size() + entry.record.size();
   const BatchNumber batch = batch_to_await(scan);
   if (batch == 0 || may_wait(bytes)) return answer(scan.from, batch, std::move(reply), outbox, bytes);
   outbox.send(scan.from, ReplicaScanReply{

@@ -432,6 +432,15 @@ std::optional<PlainValue> plain_value_of(std::string_view record) {
   return PlainValue{value, stripped == 1};
 }
 
+// A plain record ends with some varint, the varint of its value's size, and the value. Only the last byte of
+// a varint lacks the highest bit.
+void encode_without_value(std::string_view record, const PlainValue& plain, std::string& out) {
+  record.remove_suffix(plain.value.size() + 1);
+  while ((static_cast<uint8_t>(record.back()) & 0x80) != 0) record.remove_suffix(1);
+  out.append(record);
+  ByteWriter(out).varint(0);
+}
+
 std::optional<Hash128> stored_hash_of(std::string_view record) {
   ByteReader reader(record);
   reader.u8();

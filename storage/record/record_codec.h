@@ -84,6 +84,8 @@ struct PlainValue {
 };
 // Returns nothing for any other record, and for a malformed one.
 std::optional<PlainValue> plain_value_of(std::string_view record);
+// Appends the record that `plain` is from, as encode_record() would with an empty value.
+void encode_without_value(std::string_view record, const PlainValue& plain, std::string& out);
 // Checks only that the bytes are long enough to have a hash.
 std::optional<Hash128> stored_hash_of(std::string_view record);
 

@@ -54,7 +54,7 @@ class GroupSteps : public testing::Test {
       EXPECT_LE(slice->records.size(), step.records_max);
       EXPECT_TRUE(slice->records.empty() || slice->sums == sums);
       for (const ScanRecord& record : slice->records)
-        keys.push_back(record.storage_key.substr(record.storage_key.size() - 5));
+        keys.emplace_back(record.storage_key.substr(record.storage_key.size() - 5));
       step.after = slice->last;
       at_end = slice->at_end;
     }

@@ -6,9 +6,9 @@
 
 namespace ringkv {
 
-std::string PeerIncoming::take_values(uint64_t bytes) {
-  if (bytes > values_.size()) return fail("length"), std::string();
-  std::string taken(values_.substr(0, bytes));
+std::string_view PeerIncoming::view_values(uint64_t bytes) {
+  if (bytes > values_.size()) return fail("length"), std::string_view();
+  const std::string_view taken = values_.substr(0, bytes);
   values_.remove_prefix(bytes);
   return taken;
 }

@@ -97,8 +97,9 @@ class PeerIncoming {
   PeerIncoming(const PeerIncoming&) = delete;
   PeerIncoming& operator=(const PeerIncoming&) = delete;
 
-  std::string take_values(uint64_t bytes);
-  std::string take_all_values();  // without a copy where they came in parts
+  std::string take_values(uint64_t bytes) { return std::string(view_values(bytes)); }
+  std::string_view view_values(uint64_t bytes);  // It takes them too, but makes no copy.
+  std::string take_all_values();                 // without a copy where they came in parts
   std::string_view peek_values() const { return values_; }
   void drop_values() { values_ = {}; }  // they were read where they lie
 

@@ -286,7 +286,7 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   fill_status_of(reply.status, body);
   for (const ReplicaScanReply::Entry& entry : reply.entries) {
     body.add_storage_key_bytes(static_cast<uint32_t>(entry.storage_key.size()));
-    body.add_record_bytes(entry.record->size());
+    body.add_record_bytes(entry.record.size());
   }
   body.set_last(reply.last);
   body.set_at_end(reply.at_end);
@@ -307,7 +307,7 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
 Status append_values(const ReplicaScanReply& reply, WireCodec&, std::string& out) {
   for (const ReplicaScanReply::Entry& entry : reply.entries) {
     out.append(entry.storage_key);
-    out.append(*entry.record);
+    out.append(entry.record);
   }
   return {};
 }
@@ -340,9 +340,8 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   if (!in.count(entries, kScanReplyEntriesMax, "number of entries")) return reply;
   reply.entries.reserve(static_cast<size_t>(entries));
   for (int i = 0; i < entries; ++i) {
-    std::string storage_key = in.take_values(body.storage_key_bytes(i));
-    reply.entries.push_back(
-        {std::move(storage_key), std::make_shared<const std::string>(in.take_values(body.record_bytes(i)))});
+    const std::string_view storage_key = reply.arena.keep(in.view_values(body.storage_key_bytes(i)));
+    reply.entries.push_back({storage_key, reply.arena.keep(in.view_values(body.record_bytes(i)))});
   }
   return reply;
 }

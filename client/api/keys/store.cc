@@ -10,6 +10,7 @@
 #include "client/api/keys/batch.h"
 #include "client/api/keys/modify.h"
 #include "client/api/keys/named_entries.h"
+#include "client/api/keys/scan_call.h"
 #include "client/api/keys/update_reply.h"
 
 namespace ringkv {
@@ -84,23 +85,6 @@ Result<ClientRequest> get_request(std::string_view key, const GetOptions& option
                 .entries = options.entries};
   if (Status status = check_entry_names(get); !status.ok()) return status;
   return ClientRequest{std::move(get), timeout_from(options.timeout)};
-}
-
-// A negative wait becomes too long a one, which check_wait() refuses.
-ClientRequest scan_request(const ScanOptions& options) {
-  ClientScan scan{.bucket = options.bucket,
-                  .prefix = options.prefix,
-                  .after = options.after,
-                  .limit = options.limit,
-                  .values = options.values,
-                  .from = options.from,
-                  .until = options.until,
-                  .reverse = options.reverse,
-                  .scope = {options.scope},
-                  .index = options.index};
-  const auto wait_ms = static_cast<uint64_t>(options.wait.count());
-  if (wait_ms == 0) return {std::move(scan), timeout_from(options.timeout)};
-  return {ClientWaitingScan{std::move(scan), wait_ms}, timeout_from(options.timeout)};
 }
 
 ClientRequest awaited(ClientRequest request) {

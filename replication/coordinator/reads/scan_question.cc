@@ -143,7 +143,8 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
                                  .exported = scan.exported,
                                  .scope = *scope,
                                  .lists_cursors = scan.lists_cursors,
-                                 .counts = scan.counts};
+                                 .counts = scan.counts,
+                                 .packs_entries = scan.packs_entries && !scan.counts};
   if (names_group(scan.prefix, bucket->separator)) {
     const Token group = view.place(question.bucket, scan.prefix).token;
     question.group = group;

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/plants.h"
+#include "base/requests/packed_entries.h"
 #include "base/requests/whole_key_codec.h"
 #include "base/text.h"
 #include "replication/coordinator/answers.h"
@@ -25,7 +26,7 @@ namespace {
 size_t bytes_of(const ReplicaScanReply& reply) {
   size_t bytes = 0;
   for (const ReplicaScanReply::Entry& entry : reply.entries) {
-    bytes += entry.storage_key.size() + entry.record->size();
+    bytes += entry.storage_key.size() + entry.record.size();
   }
   return bytes;
 }
@@ -57,13 +58,11 @@ bool may_be_emptied(const Record& record, uint64_t now_ms) {
   return record.versions.size() > 1 && type_of(latest_live(record, now_ms)->kind) != ValueType::kString;
 }
 
-struct OwnerListOrder {
-  bool operator()(std::span<const uint16_t> a, std::span<const uint16_t> b) const {
-    return std::lexicographical_compare(a.begin(), a.end(), b.begin(), b.end());
-  }
-};
-
 }  // namespace
+
+bool ScanRequest::OwnerListOrder::operator()(std::span<const uint16_t> a, std::span<const uint16_t> b) const {
+  return std::lexicographical_compare(a.begin(), a.end(), b.begin(), b.end());
+}
 
 // A cursor is some storage key, which begins with its token.
 Partition ScanRequest::partition_at(std::string_view storage_key, const RingView& view) {
@@ -115,6 +114,14 @@ ScanOwners ScanRequest::choose_owners(const RingView& view, Partition partition)
   return scan_owners(view, partition, demand, usable);
 }
 
+// In a cut, the choice also depends on who has pinned the partition.
+const ScanOwners& ScanRequest::owners_for(const RingView& view, Partition partition,
+                                          OwnerChoices& choices) const {
+  const auto [choice, is_new] = choices.try_emplace(view.ring().read_list(partition));
+  if (is_new || question_.cut) choice->second = choose_owners(view, partition);
+  return choice->second;
+}
+
 size_t ScanRequest::owners_asked(Partition partition) const {
   return static_cast<size_t>(std::count_if(parts_.begin(), parts_.end(), [partition](const Part& part) {
     return std::binary_search(part.asked.partitions.begin(), part.asked.partitions.end(), partition);
@@ -156,14 +163,14 @@ Status ScanRequest::check_readable(const RingView& view) const {
 }
 
 // Adds the partition to what its owners are asked, or says why it can't be read.
-Status ScanRequest::plan(const RingView& view, Partition partition) {
+Status ScanRequest::plan(const RingView& view, Partition partition, OwnerChoices& choices) {
   if (Status status = check_readable(view); !status.ok()) return status;
   if (agreed_ && agreed_->has(partition)) return {};
   const TokenRange tokens = tokens_of_partition(partition, view.ring().partitions());
   if (selection() != nullptr && !selection()->reads_any_of(tokens.first, tokens.last)) return {};
-  ScanOwners found = choose_owners(view, partition);
+  const ScanOwners& found = owners_for(view, partition, choices);
   if (found.suffice()) {
-    if (degraded_.empty()) degraded_ = std::move(found.shortfall);
+    if (degraded_.empty()) degraded_ = found.shortfall;
     for (const NodeId node : found.chosen) part_of(node).asked.partitions.push_back(partition);
     return {};
   }
@@ -232,13 +239,11 @@ AgreedCounts ScanRequest::window_of_counts(const RingView& view) const {
 // A partition with too few owners is left to plan(), which reports it.
 void ScanRequest::plan_counts(const RingView& view, uint64_t now_ms) {
   const AgreedCounts window = window_of_counts(view);
-  // Most partitions share their list of owners with others, and a choice takes longer than a count.
-  std::map<std::span<const uint16_t>, ScanOwners, OwnerListOrder> choices;
+  OwnerChoices choices;
   for (Partition partition = window.first(); partition < window.end(); ++partition) {
-    const auto [choice, is_new] = choices.try_emplace(view.ring().read_list(partition));
-    if (is_new) choice->second = choose_owners(view, partition);
-    if (!choice->second.suffice()) continue;
-    for (const NodeId node : choice->second.chosen) part_of(node).asked.partitions.push_back(partition);
+    const ScanOwners& owners = owners_for(view, partition, choices);
+    if (!owners.suffice()) continue;
+    for (const NodeId node : owners.chosen) part_of(node).asked.partitions.push_back(partition);
   }
   for (Part& part : parts_) {
     part.asked.records_max = 0;
@@ -267,7 +272,7 @@ uint64_t ScanRequest::agreed_keys(const RingView& view) const {
 }
 
 uint64_t ScanRequest::counted_keys(const RingView& view) const {
-  return question_.counts ? page_keys_ + agreed_keys(view) : 0;
+  return question_.counts ? page_keys_ + agreed_keys(view) : packed_keys_;
 }
 
 void ScanRequest::plan_window(const RingView& view) {
@@ -280,8 +285,9 @@ void ScanRequest::plan_window(const RingView& view) {
       with_floors ? std::min<Partition>(kFlooredPartitionsMax, with_floors_until_ - first) : window_;
   Partition end = first;
   const Partition last = last_partition(view);
+  OwnerChoices choices;
   while (end <= last && end < first + window) {
-    blocked_ = plan(view, end);
+    blocked_ = plan(view, end, choices);
     if (!blocked_.ok()) break;
     ++end;
   }
@@ -430,10 +436,10 @@ std::vector<std::string> ScanRequest::begin_gets() {
   uint64_t bytes = 0;  // A get fetches the value, even if the scan doesn't.
   for (const Part& part : parts_) {
     for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
-      if (!encodes_intent(*entry.record) || got_.contains(entry.storage_key)) continue;
+      if (!encodes_intent(entry.record) || got_.contains(entry.storage_key)) continue;
       if (!horizon.empty() && question_.bounds.precedes(horizon, entry.storage_key)) break;
       if (locked.size() == kGetsMax || bytes >= kValueBytesMax || is_past_range(entry.storage_key)) break;
-      if (locked.insert(entry.storage_key).second) bytes += decode_record_head(*entry.record)->content_bytes;
+      if (locked.insert(entry.storage_key).second) bytes += decode_record_head(entry.record)->content_bytes;
     }
   }
   std::vector<std::string> keys;
@@ -456,8 +462,8 @@ std::vector<std::string> ScanRequest::begin_slot_reads() {
   for (const Part& part : parts_) {
     for (const ReplicaScanReply::Entry& entry : part.reply->entries) {
       if (slots.size() >= kGetsMax || is_past_range(entry.storage_key)) break;
-      if (!encodes_intent(*entry.record)) continue;
-      const Result<Record> record = decode_record(*entry.record);
+      if (!encodes_intent(entry.record)) continue;
+      const Result<Record> record = decode_record(entry.record);
       if (!record.ok()) continue;  // finish_round() reports it.
       for (const Version& version : record->versions) {
         if (std::optional<std::string> slot = question_.cut->unread_slot(version)) slots.insert(*slot);
@@ -636,8 +642,11 @@ Status ScanRequest::take_from_far(Rows found, const std::string& horizon,
 }
 
 Status ScanRequest::take(Rows found, const std::string& horizon, const RingView& view, uint64_t now_ms) {
-  if (!question_.exported && !question_.counts && entries_.empty())
+  if (question_.packs_entries) {
+    if (page_keys_ == 0 && !question_.group) packed_.reserve(std::min(held_bytes_, kPageBytesMax));
+  } else if (!question_.exported && !question_.counts && entries_.empty()) {
     entries_.reserve(std::min(found.size(), question_.limit));
+  }
   for (ScanRow& row : found) {
     if (is_past_range(row.storage_key)) break;
     if (page_keys_ >= question_.limit || page_bytes_ >= kPageBytesMax) {
@@ -664,10 +673,7 @@ Status ScanRequest::take_row(ScanRow row, const RingView& view, uint64_t now_ms)
       question_.exported || question_.lists_cursors || (question_.values && question_.group);
   if (const std::optional<PlainValue> plain = shows_more ? std::nullopt : plain_value_of(row.agreed)) {
     const std::optional<StorageKeyParts> parts = parse_storage_key(storage_key);
-    if (!parts) return {};
-    ScanEntry entry{std::string(parts->key)};
-    if (question_.values) entry.values.emplace_back(plain->value);
-    add(std::move(entry));
+    if (parts) add_plain(parts->key, question_.values ? plain->value : std::string_view());
     return {};
   }
   Result<std::vector<Copy>> copies = rows_of(view).copies_of(std::move(row));
@@ -786,6 +792,19 @@ void ScanRequest::add(ScanEntry entry) {
   if (question_.counts) return;
   page_bytes_ += bytes_of(entry);
   entries_.push_back(std::move(entry));
+}
+
+void ScanRequest::add_plain(std::string_view key, std::string_view value) {
+  if (question_.packs_entries && entries_.empty() && value.size() <= kPackedValueBytesMax) {
+    pack_entry({key, value}, packed_);
+    ++packed_keys_;
+    ++page_keys_;
+    page_bytes_ += key.size() + value.size();
+    return;
+  }
+  ScanEntry entry{std::string(key)};
+  if (question_.values) entry.values.emplace_back(value);
+  add(std::move(entry));
 }
 
 ClientReply::Body ScanRequest::take_page() {

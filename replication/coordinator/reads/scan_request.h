@@ -28,6 +28,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -75,7 +76,8 @@ class ScanRequest {
     std::shared_ptr<ScannedCut> cut = {};  // It is shared, because the keeper may drop it during the scan.
     std::optional<BucketDescription> quorums =
         {};               // In a scan of all buckets, it has their strictest r and w.
-    bool counts = false;  // as in ClientScan
+    bool counts = false;  // This and the next are as in ClientScan.
+    bool packs_entries = false;
   };
 
   ScanRequest(Requester requester, Question question, Time started)
@@ -112,7 +114,8 @@ class ScanRequest {
   Status finish_round(const RingView& view, uint64_t now_ms);
   bool page_complete() const { return at_end_ || full_; }
   bool has_progress() const { return position_ != question_.after || at_end_; }
-  ClientReply::Body take_page();                      // a ScanPage or an EncodedExport
+  ClientReply::Body take_page();  // a ScanPage or an EncodedExport
+  std::string take_packed_entries() { return std::move(packed_); }
   uint64_t counted_keys(const RingView& view) const;  // as in ClientReply
 
   size_t held_bytes() const { return held_bytes_; }  // of replies that wait for others
@@ -138,11 +141,18 @@ class ScanRequest {
     bool is_too_large = false;  // The owner has a record that it can't send.
   };
 
+  struct OwnerListOrder {
+    bool operator()(std::span<const uint16_t> a, std::span<const uint16_t> b) const;
+  };
+  // Most partitions share their list of owners with others, so a round chooses only once for each list.
+  using OwnerChoices = std::map<std::span<const uint16_t>, ScanOwners, OwnerListOrder>;
+
   bool with_floors(const RingView& view) const { return present_partition(view) < with_floors_until_; }
   Partition present_partition(const RingView& view) const;
   Partition last_partition(const RingView& view) const;
   static Partition partition_at(std::string_view storage_key, const RingView& view);
   ScanOwners choose_owners(const RingView& view, Partition partition) const;
+  const ScanOwners& owners_for(const RingView& view, Partition partition, OwnerChoices& choices) const;
   size_t owners_asked(Partition partition) const;
   size_t records_needed() const;
   size_t records_wanted() const;
@@ -156,7 +166,7 @@ class ScanRequest {
   void pass_agreed(const RingView& view);
   uint64_t agreed_keys(const RingView& view) const;  // up to the position
   void plan_window(const RingView& view);
-  Status plan(const RingView& view, Partition partition);
+  Status plan(const RingView& view, Partition partition, OwnerChoices& choices);
   Part& part_of(NodeId node);
   const Part* find(NodeId node) const;
   std::string horizon() const;  // how far all have looked
@@ -186,6 +196,7 @@ class ScanRequest {
   Status add(const StorageKeyParts& parts, Record record, uint64_t now_ms);
   bool has_values() const { return parts_.front().asked.values; }  // in this round
   void add(ScanEntry entry);
+  void add_plain(std::string_view key, std::string_view value);
   Status add_exported(const StorageKeyParts& parts, const Result<std::optional<ExportedKey>>& exported);
 
   std::string position_;  // storage key up to which the page is complete
@@ -210,6 +221,8 @@ class ScanRequest {
   uint64_t agreed_earlier_ = 0;         // keys that were passed before the owners were asked again
   std::string values_until_;            // Rounds ask for values until this storage key is taken.
 
+  std::string packed_;  // These entries come before `entries_`.
+  size_t packed_keys_ = 0;
   std::vector<ScanEntry> entries_;
   std::string exported_;        // the encoded keys of an export, in place of `entries_`
   std::vector<Token> changed_;  // of a comparison

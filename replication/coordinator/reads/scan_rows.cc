@@ -14,7 +14,7 @@ void ScanRows::add(const ReplicaScanReply& reply, std::string_view horizon) {
   const auto earlier = static_cast<std::ptrdiff_t>(found_.size());
   for (const ReplicaScanReply::Entry& entry : reply.entries) {
     if (!horizon.empty() && bounds_.precedes(horizon, entry.storage_key)) break;
-    found_.push_back({entry.storage_key, *entry.record, reply.replica});
+    found_.push_back({entry.storage_key, entry.record, reply.replica});
   }
   std::inplace_merge(
       found_.begin(), found_.begin() + earlier, found_.end(),

@@ -99,6 +99,7 @@ void Scans::finish(ScanRequest scan, Status status, Time now, MessageOutbox& out
   reply.status = std::move(status);
   if (reply.status.ok()) {
     reply.counted_keys = scan.counted_keys(view_of(scan));
+    reply.outcome = scan.take_packed_entries();
     reply.body = scan.take_page();
   }
   reply.timing = {.read = now - scan.started(), .last_owner = reply.status.ok() ? last_to_answer_ : NodeId()};

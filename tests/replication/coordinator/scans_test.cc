@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/environment/random.h"
+#include "base/requests/packed_entries.h"
 #include "base/text.h"
 #include "tests/replication/support/cluster_fixture.h"
 
@@ -14,6 +15,7 @@ struct Scanned {
   std::vector<std::string> keys;
   std::vector<std::string> values;
   size_t pages = 0;
+  size_t packed = 0;
   Status status;
 };
 
@@ -29,6 +31,12 @@ Scanned scan_all(ClusterFixture& cluster, uint64_t at, ClientScan scan) {
     if (!reply->status.ok()) return scanned;
     const auto& page = std::get<ScanPage>(reply->body);
     ++scanned.pages;
+    scanned.packed += scan.packs_entries ? reply->counted_keys : 0;
+    for (std::string_view packed = reply->outcome; !packed.empty();) {
+      const PackedEntry entry = take_packed_entry(packed);
+      scanned.keys.emplace_back(entry.key);
+      if (scan.values) scanned.values.emplace_back(entry.value);
+    }
     for (const ScanEntry& entry : page.entries) {
       scanned.keys.push_back(entry.key);
       for (const std::string& value : entry.values) scanned.values.push_back(value);
@@ -65,6 +73,21 @@ TEST(Scans, ShowEveryKeyOnceInTokenOrderFromAnyNode) {
       EXPECT_EQ(scanned.keys, keys) << at << ", limit " << limit;
     }
   }
+}
+
+TEST(Scans, PackThePlainEntriesBeforeTheFirstOtherOneOfAPage) {
+  ClusterFixture cluster(3);
+  const std::vector<std::string> keys = fill(cluster, 50);
+  const std::string large(kPackedValueBytesMax + 1, 'v');
+  ASSERT_TRUE(cluster.put(1, {.key = keys[20], .change = PutValue{large}}).status.ok());
+  const Scanned unpacked = scan_all(cluster, 1, {.values = true});
+  EXPECT_EQ(unpacked.keys, keys);
+
+  const Scanned packed = scan_all(cluster, 1, {.limit = 30, .values = true, .packs_entries = true});
+
+  EXPECT_EQ(packed.keys, keys);
+  EXPECT_EQ(packed.values, unpacked.values);
+  EXPECT_EQ(packed.packed, 40U);
 }
 
 TEST(Scans, ShowLiveKeysOfTheirPrefixWithTheirValues) {

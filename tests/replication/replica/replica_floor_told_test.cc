@@ -129,7 +129,7 @@ TEST_F(ReplicaFloor, ARecordThatIsErasedWhileAScanReadsIsRememberedThere) {
   EXPECT_FALSE(reply->floors.at(0).floor.covers({kC, 3}));
   ASSERT_EQ(reply->entries.size(), 1U);
   EXPECT_EQ(reply->entries[0].storage_key, StoreFixture::place("k").storage_key);
-  const Record remembered = *decode_record(*reply->entries[0].record);
+  const Record remembered = *decode_record(reply->entries[0].record);
   EXPECT_TRUE(remembered.versions.empty());
   EXPECT_TRUE(remembered.context.covers({kC, 3}));
 }
@@ -144,7 +144,7 @@ TEST_F(ReplicaFloor, AScanThatHasReadTheRecordBeforeItWentTellsItOnce) {
   commit();
   answer(std::move(read));
   ASSERT_EQ(last<ReplicaScanReply>()->entries.size(), 1U);
-  EXPECT_EQ(decode_record(*last<ReplicaScanReply>()->entries[0].record)->versions.size(), 1U);
+  EXPECT_EQ(decode_record(last<ReplicaScanReply>()->entries[0].record)->versions.size(), 1U);
 }
 
 TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
@@ -175,7 +175,7 @@ TEST_F(ReplicaFloor, WhatIsFilledInCountsTowardsTheSizeOfAScansAnswer) {
     read_disk();
     const ReplicaScanReply& page = *last<ReplicaScanReply>();
     size_t bytes = 0;
-    for (const ReplicaScanReply::Entry& entry : page.entries) bytes += entry.record->size();
+    for (const ReplicaScanReply::Entry& entry : page.entries) bytes += entry.record.size();
     EXPECT_LT(bytes, size_t{5} << 20);
     keys += page.entries.size();
     scan.after = page.last;

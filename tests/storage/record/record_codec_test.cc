@@ -21,6 +21,16 @@ std::string encoded(const Record& record) {
   return bytes;
 }
 
+void expect_outline(const std::string& bytes, const PlainValue& plain, Record record) {
+  std::string outline;
+  encode_without_value(bytes, plain, outline);
+  record.versions.front().value = {};
+  const Result<Record> decoded = decode_record(outline);
+  ASSERT_TRUE(decoded.ok());
+  EXPECT_EQ(*decoded, record);
+  EXPECT_EQ(stored_hash_of(outline), stored_hash_of(bytes));
+}
+
 // What reads as a record must be one: in order, and able to go round once more.
 void expect_sound(const std::string& bytes) {
   const Result<RecordHead> head = decode_record_head(bytes);
@@ -35,6 +45,7 @@ void expect_sound(const std::string& bytes) {
   ASSERT_EQ(plain.has_value(), record->versions.size() == 1 && first.kind == VersionKind::kValue &&
                                    first.expires_at_ms == 0 && !is_proposal(first));
   EXPECT_TRUE(!plain || (plain->value == first.value && plain->stripped == record->context.stripped));
+  if (plain) expect_outline(bytes, *plain, *record);
   EXPECT_EQ(stored_hash_of(bytes), head->hash);
   ASSERT_TRUE(head.ok());
   EXPECT_EQ(head->dots, dots_of(*record));

@@ -228,7 +228,7 @@ TEST(PeerCodecRounds, LargeHintsAreInspectedWithoutTheirValues) {
 }
 
 TEST(PeerCodecRounds, FloorsOfAScanComeBackByPartition) {
-  ReplicaScanReply reply{7, {1}, {}, {{"a", shared("1")}}, "c", true};
+  ReplicaScanReply reply{7, {1}, {}, {{"a", "1"}}, "c", true};
   reply.floors = {{0, sample_record().context.vector}, {65'535, {}}};
   reply.closed = {kA};
   const ReplicaScanReply got = sent_through(reply);

@@ -176,15 +176,14 @@ TEST(PeerCodec, AScanKeepsItsBoundsAndTheLongestStoredName) {
 }
 
 TEST(PeerCodec, ScannedRecordsComeBackInOrderWithTheirKeys) {
-  const auto record = [](std::string bytes) { return std::make_shared<const std::string>(std::move(bytes)); };
-  const ReplicaScanReply got = sent_through(
-      ReplicaScanReply{7, {1}, {}, {{"a", record("1")}, {"bb", record("")}, {"", record("3")}}, "c", true});
+  const ReplicaScanReply got =
+      sent_through(ReplicaScanReply{7, {1}, {}, {{"a", "1"}, {"bb", ""}, {"", "3"}}, "c", true});
   ASSERT_EQ(got.entries.size(), 3U);
   EXPECT_EQ(got.entries[0].storage_key, "a");
-  EXPECT_EQ(*got.entries[0].record, "1");
+  EXPECT_EQ(got.entries[0].record, "1");
   EXPECT_EQ(got.entries[1].storage_key, "bb");
-  EXPECT_EQ(*got.entries[1].record, "");
-  EXPECT_EQ(*got.entries[2].record, "3");
+  EXPECT_EQ(got.entries[1].record, "");
+  EXPECT_EQ(got.entries[2].record, "3");
   EXPECT_EQ(got.last, "c");
   EXPECT_TRUE(got.at_end);
 }
@@ -233,14 +232,13 @@ TEST(PeerCodec, ARecordLargerThanAFrameTravelsInParts) {
   const Record record = record_of(2, 10 << 20);
   auto bytes_of_record = std::make_shared<std::string>();
   encode_record(record, {}, 0, *bytes_of_record);
-  const auto small = std::make_shared<const std::string>("x");
   for (const PeerMessage& message :
        {PeerMessage(ReplicaPut{5, {}, "b", "k", bytes_of_record, {}, {}, true, kNow}),
         PeerMessage(ReplicaGetReply{5, {1}, {}, false, record, {}}),
         PeerMessage(RegisterPromise{.record = bytes_of_record}),
         PeerMessage(RegisterAccept{.name = {"b", std::string(kKeyBytesMax, 'k')}, .record = bytes_of_record}),
         PeerMessage(RegisterReadReply{.record = bytes_of_record}),
-        PeerMessage(ReplicaScanReply{5, {1}, {}, {{"a", bytes_of_record}, {"b", small}}, "", false})}) {
+        PeerMessage(ReplicaScanReply{5, {1}, {}, {{"a", *bytes_of_record}, {"b", "x"}}, "", false})}) {
     size_t frames = 0;
     const std::string bytes = encoded(message);
     const Result<ReceivedPeerMessage> received = decoded(bytes, &frames);

@@ -95,9 +95,11 @@ inline ReplicaGetReply reply_with_floor() {
 }
 
 inline std::vector<PeerMessage> sample_peer_messages(Time now) {
-  const std::string binary("\0k\xFF\n", 4);
+  constexpr std::string_view kBinaryKey("\0k\xFF\n", 4);
+  constexpr std::string_view kRecord("record\0bytes", 12);
+  const std::string binary(kBinaryKey);
   const Time deadline = now + kSampleTimeout;
-  const auto record = std::make_shared<const std::string>("record\0bytes", 12);
+  const auto record = std::make_shared<const std::string>(kRecord);
   const auto empty = std::make_shared<const std::string>();
   const std::vector<HealthClaim> claims = {{{0xA1}, 7, 2, Health::kSuspect, {0xA2}},
                                            {{0xA3}, ~0ULL, ~0ULL, Health::kDown, {}}};
@@ -140,7 +142,7 @@ inline std::vector<PeerMessage> sample_peer_messages(Time now) {
       ReplicaScanReply{7,
                        {0xA1},
                        {},
-                       {{binary, record}, {"b", empty}, {"", record}},
+                       {{kBinaryKey, kRecord}, {"b", ""}, {"", kRecord}},
                        binary,
                        true,
                        {{17, sample_record().context.vector}},
