@@ -20,7 +20,8 @@ func Reverse() Option { return Option{"Reverse", "reverse", true} }
 // KeysOnly leaves the values out of a scan.
 func KeysOnly() Option { return Option{"KeysOnly", "values", false} }
 
-// PageSize is the most keys that a scan fetches at once. The default is 1,000, or 100 for an index.
+// PageSize is the most keys that a scan fetches at once. The default is 100 for the first page and 1,000 for
+// the later ones. All pages of an index have 100 by default.
 func PageSize(keys int) Option { return Option{"PageSize", "limit", keys} }
 
 // Limit ends a scan after so many keys.
@@ -29,6 +30,9 @@ func Limit(keys int) Option { return Option{"Limit", "", keys} }
 // Follow makes the scan of a group wait for keys above the last one. It outlasts an outage as a watch does.
 // To resume it, give Start the last key with a zero byte appended.
 func Follow() Option { return Option{"Follow", "", true} }
+
+// firstPageSize is small, because many callers leave a scan after a few keys.
+const firstPageSize = 100
 
 // startCursor lies before the first page. It is never sent to a node.
 const startCursor = "(start)"
@@ -118,6 +122,9 @@ type scanPage struct {
 // fetch lets the last page end at the limit, so that the node reads no key in vain.
 func (s *Scanner) fetch(ctx context.Context) error {
 	opts := append(s.opts, After(s.after))
+	if !s.answered && !opts.has("PageSize") {
+		opts = append(opts, PageSize(firstPageSize))
+	}
 	if s.left < valueOf(opts, "PageSize", 1000) {
 		opts = append(opts, PageSize(s.left))
 	}
@@ -129,7 +136,7 @@ func (s *Scanner) fetch(ctx context.Context) error {
 		return err
 	}
 	s.page, s.before, s.after, s.done = got.Entries, s.after, got.After, got.After == ""
-	s.passedKey = ""
+	s.passedKey, s.answered = "", true
 	return nil
 }
 

@@ -74,7 +74,8 @@ class Proxy:
         self.plan()
 
     def plan(self, *faults, then=deliver):
-        """Sets the faults of the next writes, and empties the list `writes`."""
+        """Sets the faults of the next writes, and empties the lists `writes` and `reads`."""
+        self.reads = []
         self.writes = []
         self._faults = itertools.chain(faults, itertools.repeat(then))
 
@@ -112,6 +113,7 @@ class Proxy:
 
     def _fault_for(self, request):
         if request.startswith((b"GET ", b"HEAD ")) if self._http else MARK not in request:
+            self.reads.append(request)
             return deliver
         header = re.search(rb"(?im)^ringkv-operation-id: *(.*)\r$", request)
         self.writes.append(Write(time.monotonic(), header and header[1].decode()))

@@ -9,6 +9,8 @@ import type { IndexValue, ScanOptions } from "./options";
 import { Entry, type EntryJson } from "./results";
 
 const PAGE_SIZE_DEFAULT = 1000;
+/** Many callers leave a scan after a few keys. */
+const FIRST_PAGE_SIZE_DEFAULT = 100;
 /** Each row of an index costs the node a get. */
 const INDEX_PAGE_SIZE_DEFAULT = 100;
 /** It lies before the first page, and is not empty, so that `while (cursor)` goes on. No node sees it. */
@@ -74,9 +76,11 @@ export function scan(cluster: Cluster, call: Call, prefix: Bytes, options: AnySc
 
   async function* run(): AsyncGenerator<Entry, void> {
     const nextPage = pagesOf(cluster, call, prefix, options);
+    let size = options.pageSize ?? FIRST_PAGE_SIZE_DEFAULT;
     while (left > 0 && (follow || cursor !== undefined)) {
       // The last page ends at the limit, so that the node reads no key in vain.
-      const { entries, after } = await nextPage(Math.min(pageSize, left), cursor === START_CURSOR ? undefined : cursor);
+      const { entries, after } = await nextPage(Math.min(size, left), cursor === START_CURSOR ? undefined : cursor);
+      size = pageSize;
       left -= entries.length;
       for (const json of entries) {
         call.check();
