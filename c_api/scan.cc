@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/requests/key_cursor.h"
+#include "base/requests/page_growth.h"
 #include "base/requests/revision_context.h"
 #include "c_api/cancellation.h"
 #include "c_api/errors.h"
@@ -76,6 +77,7 @@ struct ringkv_scan_t {
 
   ringkv::ScanOptions next_request() const {
     ringkv::ScanOptions request = options_;
+    request.limit = ringkv::next_page_limit(options_, page_.size());
     // A waiting scan gets a cursor only when its wait is over.
     if (!request.after.empty()) request.wait = std::chrono::milliseconds(0);
     return request;
@@ -86,7 +88,7 @@ struct ringkv_scan_t {
     if (request.wait.count() == 0) return ringkv::c_api::value_of(store_->borrow()->scan(request));
     return ringkv::c_api::run_waiting_call<ringkv::ScanPage>(
         *store_, *cancellation_,
-        [this](ringkv::Store& store, auto done) { return store.scan(options_, std::move(done)); });
+        [&request](ringkv::Store& store, auto done) { return store.scan(request, std::move(done)); });
   }
 
   // Returns false if the page has neither an entry nor a cursor.

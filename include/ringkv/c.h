@@ -309,7 +309,7 @@ ringkv_code_t ringkv_request_options_set_attempts(ringkv_request_options_t* opti
 // For updates, which also take an operation id. By default an operation with a fault fails the whole update.
 // With this option that operation is skipped, and its result names the fault.
 ringkv_code_t ringkv_request_options_set_keep_going(ringkv_request_options_t* options, int keep_going);
-// For scans. By default they return values, and fetch as many entries at a time as fit into a page.
+// For scans. By default they return values, and fetch 100 entries first and more in later pages.
 ringkv_code_t ringkv_request_options_set_keys_only(ringkv_request_options_t* options, int keys_only);
 ringkv_code_t ringkv_request_options_set_page_size(ringkv_request_options_t* options, uint32_t entries);
 // For scans of one group of an ordered bucket (docs/ordered.md). The bounds are whole keys, and an empty one

@@ -42,6 +42,14 @@ class CallCounts(TestCase):
         for read in (lambda: "k" in self.db, lambda: self.store.exists("k")):
             self.assertEqual(self.calls_of(read), ["exists"])
 
+    def test_a_scan_begins_with_a_small_page(self):
+        self.store.put_many({f"key{number}": b"1" for number in range(300)})
+        entries = self.store.scan()
+        next(entries)
+        for entry in self.store.scan():
+            self.store.delete(entry.key)
+        self.assertEqual(len(list(entries)), 99)
+
     def test_a_put_builds_no_options(self):
         self.assertEqual(self.calls_of(lambda: self.db.set("k", 2, ttl=60)), ["put"])
         self.assertEqual(self.calls_of(lambda: self.store.put("k", b"v")), ["put", "flat_receipt", "receipt_free"])

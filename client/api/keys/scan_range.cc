@@ -7,6 +7,7 @@
 
 #include "base/environment/forks.h"
 #include "base/requests/packed_entries.h"
+#include "base/requests/page_growth.h"
 #include "client/api/calls/own_thread.h"
 #include "client/api/calls/reply_result.h"
 #include "client/api/keys/scan_call.h"
