@@ -106,10 +106,18 @@ class Dict(MutableMapping[str, Any]):
         """Use `ringkv.open_dict` or `Store.as_dict` to get a dict."""
         _check_is_consistent(store, bucket, timeout)
         self.store = store
-        self.bucket = bucket
         self._timeout = timeout
-        self._options = shared_options("bucket timeout", bucket, timeout)
+        self.bucket = bucket
         self._owns_store = owns_store
+
+    @property
+    def bucket(self) -> str:
+        return self._bucket
+
+    @bucket.setter
+    def bucket(self, name: str) -> None:
+        self._bucket = name
+        self._options = shared_options("bucket timeout", name, self._timeout)
 
     def __getitem__(self, key: str) -> Any:
         if not (name := _key_of(key)) or (stored := get_value(self.store._handle, self._options, name)) is None:

@@ -61,6 +61,14 @@ TEST_F(ReadsAtOnce, NeverShowAWriteBeforeItsCommit) {
   EXPECT_EQ(read({"a"}), "new ");
 }
 
+TEST(FirstReads, AreNeverReadAtOnce) {
+  NodeFixture fixture;
+  const std::vector<KeyOperation> reads = {{"k", Operation::read()}};
+  EXPECT_FALSE(fixture.node->read_at_once(this_process(), {"", reads}).has_value());
+  fixture.open_ring();
+  EXPECT_TRUE(fixture.node->read_at_once(this_process(), {"", reads}).has_value());
+}
+
 TEST_F(ReadsAtOnce, JudgeExpiryByTheClockOfNow) {
   ASSERT_EQ(fixture_.ask(ClientPut{.key = "a", .change = PutValue{"brief"}, .ttl_ms = 1000}).status,
             Status());

@@ -50,6 +50,11 @@ class CallCounts(TestCase):
             self.store.delete(entry.key)
         self.assertEqual(len(list(entries)), 99)
 
+    def test_the_cached_options_follow_the_bucket(self):
+        self.db.bucket = ""
+        self.db["k"] = 2
+        self.assertEqual(self.db["k"], 2)
+
     def test_a_put_builds_no_options(self):
         self.assertEqual(self.calls_of(lambda: self.db.set("k", 2, ttl=60)), ["put"])
         self.assertEqual(self.calls_of(lambda: self.store.put("k", b"v")), ["put", "flat_receipt", "receipt_free"])

@@ -15,9 +15,11 @@ constexpr size_t kSoleCopiesBytesMax = size_t{1} << 20;
 
 }  // namespace
 
+// Until the ring is open, only the voters can confirm that no later ring has data.
 bool keeps_one_copy(const RingView& view) {
   const Ring& ring = view.ring();
-  return ring.read_list(0).size() == 1 && !ring.description().change && view.is_reachable(view.self());
+  return ring.read_list(0).size() == 1 && ring.description().open && !ring.description().change &&
+         view.is_reachable(view.self());
 }
 
 std::optional<OwnCopy> read_sole_copy(RequestEnvironment& environment, const GetRequest::Question& question,

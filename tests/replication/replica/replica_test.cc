@@ -35,7 +35,9 @@ TEST(Replica, AGetWaitsWhileItsKeyIsBeingWritten) {
 }
 
 TEST(Replica, AGetOfTheOnlyCopyNeedsNoMessage) {
-  PeerFixture peer;
+  RingDescription ring = PeerFixture::one_member();
+  ring.open = true;
+  PeerFixture peer(ring);
   peer.put("k", "v");
   MessageOutbox outbox;
   peer.coordinator->on(peer.arrival(7), ClientGet{.key = "k"}, outbox);
