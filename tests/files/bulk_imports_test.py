@@ -89,13 +89,11 @@ class OneNode(FileCase):
         self.assert_said("line 8: INVALID_ARGUMENT", f"{COUNT} stored, 1 refused")
         self.assertEqual(len(self.stored()), COUNT)
 
-    def test_a_stopped_load_stores_the_rows_before_the_bad_one_and_resumes_there(self) -> None:
-        self.new_bucket()
-        last = {"key": "last", "value": "v"}
-        self.assertEqual(self.load_rows([*PLAIN, {}, last], "--stop-on-error", code=WRONG_USE), COUNT)
-        self.assert_said(f"stopped after {COUNT} stored keys; all lines up to {COUNT} are done")
-        self.load_rows([*PLAIN, {"key": "corrected", "value": "v"}, last], "--resume")
-        self.assert_said("2 stored")
+    def test_a_load_stops_near_a_row_that_only_the_node_refuses(self) -> None:
+        self.new_bucket("--conflict", "lww")
+        rows = PLAIN[:7] + [{"key": "set", "type": "set", "members": ["m"]}] + PLAIN[7:]
+        self.assertEqual(self.load_rows(rows, "--stop-on-error", code=WRONG_USE), 0)
+        self.assert_said("all lines up to 7 are done")
 
     def test_an_index_gets_the_rows(self) -> None:
         self.new_bucket()

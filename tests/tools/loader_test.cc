@@ -112,9 +112,9 @@ TEST_F(LoaderTest, AnEntryThatFollowsABulkImportReadsFirstUnlessTooFewOwnersAnsw
   ASSERT_TRUE(loader_.add({.line = 1}, {"a", {"v"}}, "", /*reads_first=*/true).ok());
   ASSERT_TRUE(loader_.finish().ok());
 
-  ASSERT_EQ(store_.puts.size(), 2U);
-  EXPECT_TRUE(store_.puts[0].read_first);
-  EXPECT_FALSE(store_.puts[1].read_first);
+  ASSERT_EQ(store_.puts.size(), 4U);
+  EXPECT_TRUE(store_.puts[2].read_first);
+  EXPECT_FALSE(store_.puts[3].read_first);
 }
 
 TEST_F(LoaderTest, SiblingsReplaceEachOtherInAConsistentBucket) {

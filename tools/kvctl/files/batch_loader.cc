@@ -143,7 +143,7 @@ Status BatchLoader::write_remaining_rows(const std::vector<BulkImportOutcome>& o
       if (ends_done_rows) singles_.skip(position);
       continue;
     }
-    if (Status status = before_row_ ? before_row_(position) : Status(); !status.ok()) return status;
+    if (Status status = before_row_ ? before_row_() : Status(); !status.ok()) return status;
     const bool reads_first = outcomes[i] == BulkImportOutcome::kDoubtful;
     Status status = singles_.add(position, batch_.take_entry(i), std::string(batch_.text(i)), reads_first);
     if (!status.ok()) return status;

@@ -22,12 +22,14 @@ namespace ringkv::tools {
 class BatchLoader {
  public:
   // It is called before each single write of a batch. An error ends the load.
-  using BeforeRow = std::function<Status(const Position& position)>;
+  using BeforeRow = std::function<Status()>;
 
   // The session and the job must outlive the loader.
   BatchLoader(Session& session, const BulkJob& job, const SurveyedClock& clock, Loader::Refused refused,
               BeforeRow before_row = nullptr);
 
+  // Call this before the first row. No row is then gathered, so all are written in about the order given.
+  void write_singly() { gathers_ = false; }
   // From now on, add() and skip() also send a batch that has reached this age.
   void set_batch_age_max(std::chrono::milliseconds age) { batch_age_max_ = age; }
 
@@ -48,7 +50,7 @@ class BatchLoader {
   const BulkJob& job_;
   const SurveyedClock clock_;
   const BeforeRow before_row_;
-  const bool gathers_;
+  bool gathers_;
   std::optional<std::chrono::milliseconds> batch_age_max_;
 
   Loader singles_;

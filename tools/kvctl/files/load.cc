@@ -32,9 +32,11 @@ class Load {
             [this](const Position& position, const std::string& text, const Status& why) {
               refuse(position, text, why);
             },
-            [this](const Position& position) { return before_gathered_row(position); }) {}
+            [this] { return before_gathered_row(); }) {}
 
   int run() {
+    // Bulk imports go in the order of tokens, so they would store rows far behind one that a node refuses.
+    if (verb_.stop_on_error) loader_.write_singly();
     Status status = find_start();
     if (status.ok()) status = input_.open_rejected(/*append=*/input_.position().row > 0);
     if (!status.ok()) return fail(status);
@@ -101,8 +103,7 @@ class Load {
   }
 
   // The single writes of a batch can take long, and no row is read meanwhile.
-  Status before_gathered_row(const Position& position) {
-    if (stop_row_ != 0 && position.row > stop_row_) return stopped_at_bad_row();
+  Status before_gathered_row() {
     if (!dropped_.ok() || !is_keeping_due()) return dropped_;
     input_.show_progress();
     keep();

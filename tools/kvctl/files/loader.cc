@@ -128,7 +128,9 @@ BulkStep Loader::on_answer(Job& job, const Result<PutReceipt>& answer, bool may_
 void Loader::note_outcome(Job& job, const Status& status) {
   job.may_be_stored = !status.ok() && (job.may_be_stored || status.code() == StatusCode::kUnknownOutcome);
   // The bucket's r may need more owners than its w, and the row must not fail for that.
-  if (status.code() == StatusCode::kUnavailable) job.reads_first = false;
+  constexpr int kFailedReadsMax = 3;
+  if (status.code() == StatusCode::kUnavailable && ++job.unavailable_answers == kFailedReadsMax)
+    job.reads_first = false;
   job.repetitions = job.operation_id.empty() ? 0 : job.repetitions + 1;
   job.operation_id = !job.is_import && job.repetitions < kRepetitionsMax ? status.operation_id() : "";
 }

@@ -75,6 +75,7 @@ class Loader {
     std::string text;
     bool is_import = false;
     bool reads_first = false;
+    int unavailable_answers = 0;
     bool is_begun = false;
     size_t next_value = 0;
     bool is_consistent = false;     // The receipt of the first value tells it.
