@@ -80,6 +80,7 @@ def parse_arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", type=pattern, default="", metavar="PATTERN",
                         help="measure only the rows whose name has a match of this regular expression")
+    parser.add_argument("--no-install", action="store_true", help="install no packages; Kvrocks takes 900 MB")
     parser.add_argument("--list", action="store_true", help="print the names of the rows, and measure nothing")
     parser.add_argument("--rounds", type=number_in(1, 99), default=3, help="measurements of each row (default: 3)")
     parser.add_argument("--seconds", type=float, default=0.2,
@@ -127,7 +128,8 @@ def main() -> int:
     if arguments.list:
         print("\n".join(row.name for row in rows))
         return 0
-    subprocess.run([ROOT / "tools/install-packages", "breadth"], check=True)
+    if not arguments.no_install:
+        subprocess.run([ROOT / "tools/install-packages", "breadth"], check=True)
     if not KVROCKS_PROGRAM.exists():
         say("the rows beside Kvrocks are left out, because it is not installed")
         rows = [row for row in rows if row.peer not in (KVROCKS, REDIS_CLI)]

@@ -21,8 +21,8 @@ SMALL = {"keys": 60, "batch": 5, "large_batch": 20, "page": 3, "callers": 2, "la
 
 def demo(*words):
     variables = {"RINGKV_BIN": str(BIN), "RINGKV_DEMO_PORT": str(free_ports(140)[0])}
-    return subprocess.run([ROOT / "tools/demo", "breadth", *words], capture_output=True, text=True, check=False,
-                          env=clean_environment() | variables)
+    return subprocess.run([ROOT / "tools/demo", "breadth", "--no-install", *words], capture_output=True, text=True,
+                          check=False, env=clean_environment() | variables)
 
 
 def cells_of(output):
