@@ -93,7 +93,8 @@ class OneNode(FileCase):
         self.new_bucket("--conflict", "lww")
         rows = PLAIN[:7] + [{"key": "set", "type": "set", "members": ["m"]}] + PLAIN[7:]
         self.assertEqual(self.load_rows(rows, "--stop-on-error", code=WRONG_USE), 0)
-        self.assert_said("all lines up to 7 are done")
+        self.assert_said("line 8: INVALID_ARGUMENT", "--stop-on-error ends the load at the first bad row")
+        self.assertIn("k6", self.stored())
 
     def test_an_index_gets_the_rows(self) -> None:
         self.new_bucket()
