@@ -6,6 +6,7 @@
 
 #include "backup/catalog.h"
 #include "backup/clock_checks.h"
+#include "backup/excluded_buckets.h"
 #include "backup/restore/selection.h"
 #include "base/text.h"
 #include "ringkv/json.h"
@@ -18,10 +19,12 @@ constexpr size_t kNamedSeriesMax = 20;
 // Returns the newest backup of each series, the newest first. Backups whose manifests are damaged count as
 // one more series.
 std::vector<CatalogEntry> newest_of_each_series(const std::vector<CatalogEntry>& catalog) {
-  std::set<std::tuple<bool, uint64_t, std::optional<std::string>>> seen;
+  std::set<std::tuple<bool, uint64_t, std::optional<std::string>, BucketNames>> seen;
   std::vector<CatalogEntry> newest;
   for (auto entry = catalog.rbegin(); entry != catalog.rend(); ++entry) {
-    if (seen.emplace(entry->has_manifest, entry->info.cluster_id, entry->info.bucket).second)
+    if (seen.emplace(entry->has_manifest, entry->info.cluster_id, entry->info.bucket,
+                     entry->info.excluded_buckets)
+            .second)
       newest.push_back(*entry);
   }
   return newest;
@@ -30,8 +33,9 @@ std::vector<CatalogEntry> newest_of_each_series(const std::vector<CatalogEntry>&
 std::string candidate_text(const CatalogEntry& entry) {
   const BackupInfo& info = entry.info;
   if (!entry.has_manifest) return info.id + " (its manifest is damaged)";
-  return cat(info.id, " (", info.bucket ? bucket_phrase(*info.bucket) : "all buckets", " of the cluster ",
-             hex(info.cluster_id), ", begun at ", utc_text(info.started_at_ms), ")");
+  return cat(info.id, " (", info.bucket ? bucket_phrase(*info.bucket) : "all buckets",
+             info.excluded_buckets.empty() ? "" : " but " + short_list(info.excluded_buckets),
+             " of the cluster ", hex(info.cluster_id), ", begun at ", utc_text(info.started_at_ms), ")");
 }
 
 Status refuse_to_guess(const Directory& directory, const std::string& reason,
@@ -69,7 +73,7 @@ const CatalogEntry* newest_with_moment(const std::vector<CatalogEntry>& catalog,
   const auto newest = std::find_if(catalog.rbegin(), catalog.rend(), [&](const CatalogEntry& entry) {
     const BackupInfo& info = entry.info;
     return info.one_moment && info.damage.empty() && info.cluster_id == cluster_id &&
-           (!info.bucket || info.bucket == bucket);
+           (!info.bucket || info.bucket == bucket) && !(bucket && is_among(info.excluded_buckets, *bucket));
   });
   return newest == catalog.rend() ? nullptr : &*newest;
 }
@@ -81,7 +85,9 @@ Result<std::string> choose_backup(const Directory& directory, const WantedBackup
   Result<std::vector<CatalogEntry>> fitting = read_catalog(directory);
   if (!fitting.ok()) return fitting.status();
   std::erase_if(*fitting, [&wanted](const CatalogEntry& entry) {
-    return wanted.bucket && entry.info.bucket && entry.info.bucket != wanted.bucket;
+    if (!wanted.bucket) return false;
+    return (entry.info.bucket && entry.info.bucket != wanted.bucket) ||
+           is_among(entry.info.excluded_buckets, *wanted.bucket);
   });
   // In these two cases the caller finds out what is wrong with the newest backup, and says so.
   if (fitting->empty()) return directory.choose("");

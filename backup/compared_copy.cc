@@ -124,7 +124,8 @@ class ComparedCopy {
   }
 
   Status take(std::string bucket, ExportedKey exported) {
-    // Without a moment, the export can meet a bucket that was created after the backup began.
+    // The export also meets the buckets that the backup leaves out. Without a moment, it can meet one that
+    // was created after the backup began.
     if (!std::binary_search(plan_.buckets.begin(), plan_.buckets.end(), bucket)) return {};
     while (!unfinished_.empty() && unfinished_.front() < exported.token) {
       if (Status status = finish_token(); !status.ok()) return status;

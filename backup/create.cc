@@ -9,6 +9,7 @@
 #include "backup/cluster_survey.h"
 #include "backup/compared_copy.h"
 #include "backup/copy_run.h"
+#include "backup/excluded_buckets.h"
 #include "backup/parent_choice.h"
 #include "backup/prune.h"
 #include "base/text.h"
@@ -46,7 +47,9 @@ Manifest new_manifest(const Groundwork& groundwork, const ClusterSurvey& survey,
                     .started_at_ms = started_at_ms,
                     .buckets = survey.buckets,
                     .has_fingerprints = groundwork.has_fingerprints,
-                    .moment_is_off = options.moment == BackupMoment::kOff};
+                    .moment_is_off = options.moment == BackupMoment::kOff,
+                    .excluded_buckets = in_order(options.excluded_buckets)};
+  leave_out(manifest.excluded_buckets, manifest.buckets);
   // The files of a chain are merged, so they must all sort a bucket's keys by the same tokens. Their lines
   // must also have the same kind of hash.
   if (!chain.manifests.empty() && chain.separators().agree_with(survey.buckets) &&
@@ -100,6 +103,7 @@ Result<BegunBackup> begin_backup(Store& store, Directory& directory, const Groun
   if (const std::optional<Manifest>& taken = *interrupted) {
     manifest = *taken;
     manifest.buckets = live->buckets;
+    leave_out(manifest.excluded_buckets, manifest.buckets);
     manifest.moment_is_off = options.moment == BackupMoment::kOff;
     begun.resumed = true;
   }
@@ -246,6 +250,10 @@ Result<BackupReport> create_unnoted_backup(Store& store, const std::string& dire
   // The cluster is asked first, so that a wrong bucket or a refused login leaves no directory behind.
   const Result<Survey> cluster = backup::survey_any_member(store, options);
   if (!cluster.ok()) return cluster.status();
+  const Status excluded = backup::check_excluded(options.excluded_buckets, options.bucket, cluster->buckets);
+  if (!excluded.ok()) return excluded;
+  if (backup::in_order(options.excluded_buckets).size() == cluster->buckets.size())
+    return invalid_argument("the backup would leave out every bucket");
   const SurveyedClock clock(*cluster);
   note_backup_attempt(store, options);
   Result<backup::Directory> opened = backup::Directory::open(directory, backup::Directory::Access::kCreate);

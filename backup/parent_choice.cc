@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/catalog.h"
+#include "backup/excluded_buckets.h"
 #include "backup/format/checksums.h"
 #include "base/text.h"
 
@@ -46,7 +47,8 @@ Result<ParentChoice> choose_parent(const Directory& directory, uint64_t cluster_
   // A backup whose manifest is damaged may be of this series.
   const auto newest = std::find_if(catalog->rbegin(), catalog->rend(), [&](const CatalogEntry& entry) {
     return !entry.has_manifest ||
-           (entry.info.cluster_id == cluster_id && entry.info.bucket == options.bucket);
+           (entry.info.cluster_id == cluster_id && entry.info.bucket == options.bucket &&
+            entry.info.excluded_buckets == in_order(options.excluded_buckets));
   });
   if (newest == catalog->rend()) return full();
   Result<Chain> chain = read_chain(directory, newest->info.id);

@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "backup/catalog.h"
@@ -79,11 +80,12 @@ Result<PruneReport> plan_pruning(const Directory& directory, const PruneOptions&
   for (const CatalogEntry& entry : *catalog) bytes += entry.info.bytes_written;
   IntactCheck intact(directory, options.on_progress, bytes);
   PruneReport plan;
-  std::map<std::pair<uint64_t, std::optional<std::string>>, KeptOfSeries> kept_of_series;
+  std::map<std::tuple<uint64_t, std::optional<std::string>, std::vector<std::string>>, KeptOfSeries>
+      kept_of_series;
   std::set<std::string> needed;
   for (auto entry = catalog->rbegin(); entry != catalog->rend(); ++entry) {
     const BackupInfo& info = entry->info;
-    const std::pair series(info.cluster_id, info.bucket);
+    const std::tuple series(info.cluster_id, info.bucket, info.excluded_buckets);
     if (entry->has_manifest)
       kept_of_series.try_emplace(series, KeptOfSeries{.lacks_moment = !entry->moment_is_off});
     if (!entry->has_manifest) {

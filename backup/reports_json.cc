@@ -25,6 +25,7 @@ Json backup_document(const BackupInfo& backup) {
       {"bucket", backup.bucket ? Json(*backup.bucket) : Json()},
       {"content_digest", backup.content_digest},
       {"one_moment", backup.one_moment}};
+  if (!backup.excluded_buckets.empty()) json["excluded_buckets"] = backup.excluded_buckets;
   if (!backup.completes.empty()) json["completes"] = backup.completes;
   if (!backup.damage.empty()) json["damage"] = backup.damage;
   return json;

@@ -34,6 +34,7 @@ constexpr std::array kBackupOptions = {
     OptionName{"mode", "--mode", "ringkv_restore_options_set_mode"},
     OptionName{"into", "--into", "ringkv_restore_options_set_into"},
     OptionName{"bucket", "--bucket", "ringkv_restore_options_set_bucket"},
+    OptionName{"exclude_buckets", "--exclude-bucket", "ringkv_restore_options_exclude_bucket"},
     OptionName{"id", "--id", "ringkv_restore_options_set_id"},
     OptionName{"prefix", "--prefix", "ringkv_restore_options_set_prefix"},
 };

@@ -182,6 +182,10 @@ RINGKV_PLANT(kLeaveWithHints, "leave-with-hints", "a leaver goes with hints that
              "replication:RingDriverTest.RemovesALeaverThatHasNothingToGive")
 RINGKV_PLANT(kLeaveUntaken, "leave-untaken", "a leaver goes with partitions that weren't taken",
              "replication:RingDriverTest.RemovesALeaverThatHasNothingToGive")
+RINGKV_PLANT(kLeaveWithoutDrain, "leave-without-drain", "a leaver goes with requests under way",
+             "simulation:Scaling.ALeaverFinishesItsRequestsAndThenRefuses")
+RINGKV_PLANT(kQueuedJoinerStays, "queued-joiner-stays", "a member that has joined behind another gets no data",
+             "simulation:Scaling.ASecondJoinerServesWhileTheFirstGetsItsData")
 RINGKV_PLANT(kVoteAfterWipe, "vote-after-wipe", "a node with an empty disk votes",
              "gossip:Acceptor.HasNoVoteUntilARingNamesItsDisk")
 RINGKV_PLANT(kVoteAfterRestore, "vote-after-restore", "a node with an older copy votes",

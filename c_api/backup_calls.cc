@@ -85,6 +85,11 @@ ringkv_code_t ringkv_backup_options_set_bucket(ringkv_backup_options_t* options,
   return set(options, __func__, [&](auto& to) { to.bucket = text_from(bucket, "bucket"); });
 }
 
+ringkv_code_t ringkv_backup_options_exclude_bucket(ringkv_backup_options_t* options, const char* bucket) {
+  return set(options, __func__,
+             [&](auto& to) { to.excluded_buckets.emplace_back(text_from(bucket, "bucket")); });
+}
+
 ringkv_code_t ringkv_backup_options_set_full(ringkv_backup_options_t* options, int full) {
   return set(options, __func__, [&](auto& to) { to.full = full != 0; });
 }
@@ -124,6 +129,11 @@ ringkv_code_t ringkv_restore_options_set_mode(ringkv_restore_options_t* options,
 
 ringkv_code_t ringkv_restore_options_set_bucket(ringkv_restore_options_t* options, const char* bucket) {
   return set(options, __func__, [&](auto& to) { to.bucket = text_from(bucket, "bucket"); });
+}
+
+ringkv_code_t ringkv_restore_options_exclude_bucket(ringkv_restore_options_t* options, const char* bucket) {
+  return set(options, __func__,
+             [&](auto& to) { to.excluded_buckets.emplace_back(text_from(bucket, "bucket")); });
 }
 
 ringkv_code_t ringkv_restore_options_set_into(ringkv_restore_options_t* options, const char* bucket) {

@@ -101,7 +101,7 @@ void ClientLoop::watch_node() {
   dial_at_ = now + pause_in_takeover(now - *unserved_since_);
   pool_.dial();
   const std::lock_guard lock(mutex_);
-  outage_ = {pool_.failure(), pool_.refusals()};
+  outage_ = {pool_.failure(), pool_.refusals(), pool_.has_node_left()};
 }
 
 void ClientLoop::show() {

@@ -42,6 +42,7 @@ class ClientLoop final : private LoopHandler {
   struct Outage {
     Status failure;         // of the latest try; OK before the first
     uint64_t refusals = 0;  // A node that refuses is alive.
+    bool has_node_left = false;
   };
   Outage outage() const;
 

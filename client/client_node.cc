@@ -112,6 +112,7 @@ Status ClientNode::welcome(ClientLink& link, const Welcome& welcome) {
   rest_ = kRestFirst;
   disk_full_ = false;
   denied_ = false;
+  last_boot_ = welcome.boot;
   link.serve(welcome.boot);
   return {};
 }

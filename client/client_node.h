@@ -38,7 +38,8 @@ class ClientNode {
 
   const Address& address() const { return address_; }
   bool given() const { return given_; }
-  NodeId id() const { return id_; }  // of who served here last; zero: nobody yet
+  NodeId id() const { return id_; }              // of who served here last; zero: nobody yet
+  Boot last_boot() const { return last_boot_; }  // likewise
   // True if the node's last welcome has named the client's site. Requests to it then need not name that site.
   bool is_in_own_site() const { return site_ == ground_.site; }
   // True if it has named another site. A node that has named none is in neither.
@@ -92,6 +93,7 @@ class ClientNode {
   StallWatch get_stalls_{ground_.usual_get_silence};
   RecentLoad load_;
   NodeId id_;
+  Boot last_boot_;
   SiteNumber site_ = kNoSite;
   ClientLink* filling_ = nullptr;
   Time failed_at_ = Time::min();

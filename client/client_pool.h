@@ -47,6 +47,7 @@ class ClientPool final : public TransportHandler {
   void dial();  // without the usual pauses
   void hang_up() { router_.home().node().hang_up(); }
   Status failure() const;
+  bool has_node_left() const { return router_.home().node().failure_reason() == StatusReason::kNodeLeft; }
   uint64_t refusals() const { return refusals_; }
   bool has_requests() const { return !requests_.is_idle(); }
 

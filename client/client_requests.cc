@@ -426,6 +426,9 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
   Request& request = requests_.at(number);
   if (request.hedging == Hedging::kIsHedge) return settle_hedge(number, std::move(reply));
   learn(request, reply);
+  // Only the client of a shared store has no other node to turn to.
+  if (reply.status.reason() == StatusReason::kNodeLeft && ground_.options.data_directory.empty())
+    reply.status = reply.status.with_reason(StatusReason::kNodeStopping);
   if (reply.status.code() == StatusCode::kOverloaded) overloaded_until_ = clock_.now() + kOverloadMemory;
   auto* put = std::get_if<ClientPut>(&request.request.body);
   if (auto* receipt = std::get_if<PutReceipt>(&reply.body);
@@ -437,7 +440,7 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
   if (says_nothing_was_written(reply.status)) {
     if (retry_refused(number, request, reply.status)) return;
     if (put != nullptr && put->first_tried)
-      reply.status = unknown_put(request.request, reply.status.to_string());
+      reply.status = unknown_repetition(request.request, reply.status.with_message(reply.status.to_string()));
   }
   finish(number, std::move(reply));
 }
@@ -446,10 +449,16 @@ void ClientRequests::settle(Number number, ClientReply&& reply) {
 // an earlier try is open.
 Status ClientRequests::outcome(Request& request, const ClientReply& reply) const {
   auto& put = std::get<ClientPut>(request.request.body);
+  if (reply.status.reason() == StatusReason::kOutcomeLost && put.first_tried) {
+    // The boot that was tried first may know more once it can be reached again.
+    if (reply.boot != put.first_tried && router_.may_still_run(put.first_tried))
+      return unknown_put(request.request, "the node that it was first sent to can't be reached");
+    return unknown_repetition(request.request, reply.status);
+  }
   // A user who has its name may have repeated it before.
   if (put.first_tried && !is_last_word(reply, put.first_tried, request.repetition_lost || request.named)) {
     return says_nothing_was_written(reply.status) ? reply.status
-                                                  : unknown_put(request.request, reply.status.message());
+                                                  : unknown_repetition(request.request, reply.status);
   }
   if (reply.status.code() == StatusCode::kUnknownOutcome) {
     put.first_tried = reply.boot;
@@ -460,6 +469,7 @@ Status ClientRequests::outcome(Request& request, const ClientReply& reply) const
 }
 
 bool ClientRequests::retry_refused(Number number, Request& request, const Status& refusal) {
+  if (refusal.reason() == StatusReason::kNodeLeft) return false;
   if (request.named) return false;  // under another id it could be applied beside a repetition of this one
   // A change pinned to an epoch that has passed isn't possible any more.
   if (refusal.code() == StatusCode::kStaleEpoch && is_nameless_change(request.request)) return false;

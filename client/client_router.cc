@@ -110,6 +110,11 @@ uint32_t ClientRouter::first_below_bound(std::span<const uint16_t> owners, Time 
   return static_cast<uint32_t>(std::find_if(owners.begin(), owners.end(), below) - owners.begin());
 }
 
+bool ClientRouter::may_still_run(Boot boot) const {
+  return std::any_of(nodes_.begin(), nodes_.end(),
+                     [boot](const auto& entry) { return entry.second->last_boot() == boot; });
+}
+
 ClientLink* ClientRouter::link_of(Boot boot) {
   for (const auto& [address, node] : nodes_) {
     for (ClientLink& link : node->links()) {

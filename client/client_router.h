@@ -60,6 +60,8 @@ class ClientRouter {
   ClientHome& home() { return home_; }
   const ClientHome& home() const { return home_; }
   bool any_serving() const;
+  // Whether this boot is the last that has served at a known address.
+  bool may_still_run(Boot boot) const;
   // True if the given nodes refuse this client, and no other node serves or is being dialed.
   // If they belong to another cluster, every known node must have failed since a connection was last lost.
   bool is_locked_out() const;

@@ -10,6 +10,7 @@
 #include "node/monitoring/views.h"
 #include "node/security/security_requests.h"
 #include "replication/topology/plan_outline.h"
+#include "replication/topology/ring_changes.h"
 #include "replication/topology/ring_plans.h"
 #include "replication/topology/site_edits.h"
 #include "ringkv/admin_input.h"
@@ -183,6 +184,22 @@ void AdminService::serve(const Requester& requester, const ClientCommitPlan& req
 
 void AdminService::serve(const Requester& requester, const ClientCancelPlan& request, Time deadline) {
   change_ring(requester, withdrawn(request.epoch), deadline);
+}
+
+// A member that is down could not take its share, and the change would then hold up all others.
+void AdminService::serve(const Requester& requester, const ClientLeave&, Time deadline) {
+  const RingDescription& ring = life_.ring().description();
+  const Member* self = ring.find_member(member_.self());
+  if (self == nullptr || self->status == MemberStatus::kLeaving) {
+    return replies_.answer(requester, unavailable(cat(parts_.name, " is handing over its data, and ",
+                                                      "`kvctl plan show` says what it waits for")));
+  }
+  if (Status status = check_own_leave(ring, *self); !status.ok()) return replies_.answer(requester, status);
+  for (const Member& other : ring.members) {
+    if (!member_.is_up(other.node))
+      return replies_.answer(requester, unavailable(cat(other.name, " is down, so it can't take over data")));
+  }
+  change_ring(requester, begun_own_leave(parts_.name), deadline);
 }
 
 void AdminService::serve(const Requester& requester, const ClientThrottle& request, Time) {

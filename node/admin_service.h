@@ -65,6 +65,7 @@ class AdminService {
   void serve(const Requester& requester, const ClientPlan& request, Time deadline);
   void serve(const Requester& requester, const ClientCommitPlan& request, Time deadline);
   void serve(const Requester& requester, const ClientCancelPlan& request, Time deadline);
+  void serve(const Requester& requester, const ClientLeave& request, Time deadline);
   void serve(const Requester& requester, const ClientThrottle& request, Time deadline);
   void serve(const Requester& requester, const ClientPauseTasks& request, Time deadline);
   void serve(const Requester& requester, const ClientForceRing& request, Time deadline);

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "base/option_names.h"
+#include "client/api/admin/leave.h"
 #include "node/db_options.h"
 #include "node/embedded_peer.h"
 #include "node/sharing/shared_db.h"
@@ -20,6 +21,10 @@ Result<std::unique_ptr<Db>> Db::open(const Options& options) {
   // An empty directory of mode 0700 would keep another user from founding the store.
   if (makes_directory) ::rmdir(complete.data_directory.c_str());
   return with_option_names(db.status(), options.option_names);
+}
+
+Status Db::leave(std::chrono::milliseconds timeout) {
+  return leave_cluster(AwaitedStore(*this), timeout).run();
 }
 
 }  // namespace ringkv

@@ -353,6 +353,18 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     };
   }
 
+  void on_slow_callback(const CallBacklog::SlowCallback& call) {
+    log_.warning("node", cat("the program's callback of a ", call.operation, " of ", display_key(call.key),
+                             call.bucket.empty() ? "" : " in bucket " + display_key(call.bucket),
+                             " has stalled the node for ", text_of(call.took),
+                             "; a callback must hand slow work to another thread"));
+    node_->slow_log().add({.party = "embedded",
+                           .operation = "callback",
+                           .bucket = call.bucket,
+                           .key = call.key,
+                           .total = call.took});
+  }
+
   void on_tick(Time now) override {
     if (has_used_disk() || node_->life()->off_loop()) disk_used_at_ = now;
     if (node_->serving()) commits_at_tick_ = node_->life()->commits();
@@ -477,8 +489,9 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
   std::unique_ptr<Node> node_;
   std::unique_ptr<Session> session_;  // beside the node
   CallBacklog backlog_{[this](ClientRequest&& request, CallBacklog::Done&& done) {
-    session_->submit(std::move(request), std::move(done));
-  }};
+                         session_->submit(std::move(request), std::move(done));
+                       },
+                       CallBacklog::kCallsMax, std::bind_front(&Peer::on_slow_callback, this)};
   struct Closing {
     Time until;
     std::function<void(Status)> done;

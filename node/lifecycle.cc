@@ -27,6 +27,7 @@ void Lifecycle::on_ended(Status why) {
 }
 
 Status Lifecycle::refusal(const Circumstances& node) const {
+  if (end_.reason() == StatusReason::kNodeLeft) return end_;
   const bool is_full = !has_ended() && !is_stopping_ && node.is_out_of_space;
   return is_full ? out_of_space(why_not_serving(node)) : unavailable(why_not_serving(node));
 }

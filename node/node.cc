@@ -7,6 +7,7 @@
 #include "base/requests/request_kinds.h"
 #include "base/security/redaction.h"
 #include "base/text.h"
+#include "client/api/calls/closed_store.h"
 #include "node/admission/admission_gate.h"
 #include "node/bucket_declaration.h"
 #include "node/cluster_entry.h"
@@ -316,7 +317,12 @@ ClusterMember::Callbacks Node::member_callbacks() {
           .on_left = [this](const Status& why) { on_left(why); },
           .on_removed = [this](NodeId node, const Status& why) { ports_.peer_door().refuse(node, why); },
           .resp_address =
-              [this] { return why_clients_should_leave().empty() ? settings_.resp_address : Address(); }};
+              [this] { return why_clients_should_leave().empty() ? settings_.resp_address : Address(); },
+          .before_gossip =
+              [this](PeerState& state) {
+                drain_.hold_back(*ring(), life_->coordinator().under_way() > 0 || gate_->waiting() > 0,
+                                 state);
+              }};
 }
 
 // By the latest ring that those it has reached hold: a plan may have changed it while this node was away.
@@ -380,8 +386,7 @@ void Node::stop_serving(const Status& why) {
 void Node::on_left(const Status& why) {
   if (lifecycle_.has_ended()) return;
   if (why.ok()) {
-    const Status left =
-        forbidden(cat(identity_.name, " has left its cluster; the other members hold its data"));
+    const Status left = left_cluster_error(identity_.name);
     environment_.log.info("node", left.message());
     stop_serving(left);
     security_.on_left();
@@ -432,6 +437,7 @@ void Node::end_life(const Status& reason) {
   lifecycle_.on_life_failed();
   disk_space_.on_failed(*life_, reason);
   life_->fail_all(reason);
+  life_->end_compactions();
   // A start that was refused has none, and its last write may fail yet.
   if (member_ != nullptr) {
     member_->fail_all(unknown_outcome(reason.message()));
@@ -474,13 +480,14 @@ std::unique_ptr<AdmissionGate> Node::make_gate() {
 }
 
 bool Node::takes(const ClientRequest& request) const {
-  return serving() && (!stopping_ || (stopping_->is_handing_over() && is_served_in_handover(request)));
+  return serving() && !drain_.refuses(request) &&
+         (!stopping_ || (stopping_->is_handing_over() && is_served_in_handover(request)));
 }
 
 // Waits and administration are not counted, and bypass admission.
 RequestTicket Node::ticket_for(const ClientRequest& request) {
   RequestTicket ticket = request_counts_.ticket_for(request);
-  if (ticket.series != 0 && (!stopping_ || takes(request))) gate_->number(ticket);
+  if (ticket.series != 0 && ((!stopping_ && !drain_.is_refusing()) || takes(request))) gate_->number(ticket);
   return ticket;
 }
 
@@ -698,7 +705,7 @@ void Node::stop(Duration patience, std::function<void(Status)> done) {
 
 // A node that is passed over serves its clients from the other owners' copies.
 std::string Node::why_not_ready() const {
-  if (!lifecycle_.takes_new_work()) return why_not_serving();
+  if (!lifecycle_.takes_new_work() || drain_.is_refusing()) return why_not_serving();
   if (life_->disk_fitness() != Fitness::kDiskHangs || life_->ring_view().is_passed_over(identity_.node))
     return "";
   return cat("the disk of ", identity_.name, " hangs: check it, and ask another node");
@@ -710,6 +717,10 @@ std::string Node::why_clients_should_leave() const {
 }
 
 Status Node::refusal_for_clients() const {
+  if (drain_.is_refusing() && lifecycle_.takes_new_work()) {
+    return unavailable(cat(identity_.name, " is leaving its cluster; the other members hold its data"))
+        .with_reason(StatusReason::kNodeLeft);
+  }
   return lifecycle_.refusal({.name = identity_.name,
                              .disk_failure = without_keys(recovery_.failure()),
                              .is_out_of_space = recovery_.is_out_of_space(),

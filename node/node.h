@@ -20,6 +20,7 @@
 #include "node/data_plane/life.h"
 #include "node/data_plane/store_opener.h"
 #include "node/disk_space_watch.h"
+#include "node/leave_drain.h"
 #include "node/lifecycle.h"
 #include "node/membership/cluster_member.h"
 #include "node/monitoring/monitor.h"
@@ -73,6 +74,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   void drop_reads_of(const Caller& caller, uint64_t connection) override;
   bool holds_back(uint64_t connection) const override;
   bool is_crowded() const override;
+  bool is_leaving() const override { return drain_.is_refusing(); }
   Boot latest_boot() const override { return next_boot_; }
 
   // Adds an entry to the audit log.
@@ -81,6 +83,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   // Only while the node serves.
   Metrics metrics() const;
   Monitor& monitor() { return monitor_; }
+  SlowLog& slow_log() { return slow_log_; }
 
   TransportHandler& transport_handler() { return ports_.transport_handler(); }
 
@@ -152,6 +155,7 @@ class Node final : public LoopHandler, public RequestService, private PeerRecept
   Settings settings_;
   Identity identity_;
   Lifecycle lifecycle_;
+  LeaveDrain drain_;
   RequestCounts request_counts_;
   SlowLog slow_log_{clock_, environment_.log, settings_.options.overload.slow_after};
   RespCounts resp_counts_;

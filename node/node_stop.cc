@@ -34,6 +34,8 @@ bool NodeStop::awaits_handover(const NodeState& node, Time now) const {
 }
 
 void NodeStop::advance(const NodeState& node, Time now) {
+  if (flushed_ && (node.life == nullptr || !node.life->off_loop()))
+    return end(*std::exchange(flushed_, std::nullopt));
   if (has_finished_requests_ || awaits_handover(node, now)) return;
   handover_began_at_.reset();
   if (node.member != nullptr && node.member->calls_roll()) {
@@ -50,10 +52,17 @@ void NodeStop::advance(const NodeState& node, Time now) {
   const bool is_quiet = life == nullptr ? !node.is_opening : node.has_failed || life->idle();
   if (!is_quiet && now < until_) return;
   if (is_open && !is_quiet) life->fail_all(unavailable(cat(name_, " is stopping")));
-  if (node.is_opening || (life != nullptr && life->off_loop())) return;
+  // A reclaim may wait for an automatic compaction, which can be cancelled only after the last flush.
+  if (node.is_opening || (life != nullptr && life->off_loop_but_for_reclaims())) return;
   has_finished_requests_ = true;
-  if (is_open && is_quiet) return life->save_and_flush([this](Status status) { end(std::move(status)); });
-  end(unavailable(cat("not everything was written in time, or the disk failed (", node.disk_failure, ")")));
+  const auto end_after_reclaims = [this, life](Status status) {
+    if (life == nullptr || !life->off_loop()) return end(std::move(status));
+    flushed_ = std::move(status);
+    life->end_compactions();
+  };
+  if (is_open && is_quiet) return life->save_and_flush(end_after_reclaims);
+  end_after_reclaims(
+      unavailable(cat("not everything was written in time, or the disk failed (", node.disk_failure, ")")));
 }
 
 void NodeStop::end(Status status) {

@@ -62,6 +62,7 @@ class NodeStop {
   std::optional<Time> handover_began_at_;
   bool has_closed_peers_ = false;
   bool has_finished_requests_ = false;
+  std::optional<Status> flushed_;  // It is set while the stop waits only for reclaims.
 };
 
 }  // namespace ringkv

@@ -21,6 +21,8 @@ void Session::submit(ClientRequest&& request, Done&& done) {
   if (!key) return service_.submit(caller_, std::move(request), std::move(done));
   if (put == nullptr) return get(*key, std::move(request), std::move(done));
 
+  // The node would take a write that has waited here for one that it had accepted.
+  if (service_.is_leaving()) return service_.submit(caller_, std::move(request), std::move(done));
   const Number number = ++last_number_;
   if (!put->operation) put->operation = operation_ids_.next();
   if (!put->traits().is_ordered || order_.enter(key->identity, number))
@@ -83,6 +85,7 @@ void Session::begin_next(const KeyIdentity& key) {
     Write write = std::move(due_.front());
     due_.pop_front();
     write.request.timeout = std::max(Duration(1), write.deadline - clock_.now());
+    write.request.is_accepted = true;
     begin(write.key, std::move(write.request), std::move(write.done));
   }
   beginning_ = false;

@@ -52,6 +52,8 @@ class RequestService {
   // many requests are waiting that the port should submit no more.
   virtual bool holds_back(uint64_t /*connection*/) const { return false; }
   virtual bool is_crowded() const { return false; }
+  // Whether the node is about to leave its cluster, and refuses new requests for keys.
+  virtual bool is_leaving() const { return false; }
 
   // A request that is submitted now is either refused or served by this boot.
   virtual Boot latest_boot() const { return {}; }

@@ -71,7 +71,7 @@ class BulkWindow {
 
   // These send requests and handle answers. Send and OnAnswer must not call them.
   void wait_for_room() {
-    work_while([this] { return !ready_.empty() || is_full(); });
+    work_while([this] { return lacks_room(); });
   }
   // Waits until no job waits for its key. Such a job would otherwise wait until the next call.
   void wait_for_followers() {
@@ -81,7 +81,17 @@ class BulkWindow {
     work_while([time] { return Clock::now() < time; }, time);
   }
   void drain() {
-    work_while([this] { return !slots_.empty(); });
+    work_while([this] { return has_jobs(); });
+  }
+
+  // The calls above are loops over these. A caller that must not block waits by itself, until an answer has
+  // come or until next_try_at(), and then calls poll().
+  void poll();
+  void await_answers(std::optional<TimePoint> deadline = std::nullopt);
+  bool lacks_room() const { return !ready_.empty() || is_full(); }
+  bool has_jobs() const { return !slots_.empty(); }
+  std::optional<TimePoint> next_try_at() const {
+    return paused_.empty() ? std::nullopt : std::optional(paused_.begin()->first);
   }
 
  private:
@@ -160,14 +170,22 @@ void BulkWindow<Job, Value, Queue>::add(Job job, BulkWeight weight, std::optiona
 template <class Job, class Value, template <class> class Queue>
 template <class Condition>
 void BulkWindow<Job, Value, Queue>::work_while(const Condition& goes_on, std::optional<TimePoint> deadline) {
+  poll();
+  while (goes_on()) await_answers(deadline);
+}
+
+template <class Job, class Value, template <class> class Queue>
+void BulkWindow<Job, Value, Queue>::poll() {
   // The time that the user has spent elsewhere must not use up the patience.
   if (!is_overloaded_) served_at_ = Clock::now();
   advance(answers_->take_arrived());
-  while (goes_on()) {
-    std::optional<TimePoint> wake_at = deadline;
-    if (!paused_.empty()) wake_at = std::min(paused_.begin()->first, deadline.value_or(TimePoint::max()));
-    advance(answers_->take(in_flight_.jobs, wake_at));
-  }
+}
+
+template <class Job, class Value, template <class> class Queue>
+void BulkWindow<Job, Value, Queue>::await_answers(std::optional<TimePoint> deadline) {
+  if (const std::optional<TimePoint> next = next_try_at())
+    deadline = std::min(*next, deadline.value_or(TimePoint::max()));
+  advance(answers_->take(in_flight_.jobs, deadline));
 }
 
 template <class Job, class Value, template <class> class Queue>

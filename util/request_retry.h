@@ -10,9 +10,14 @@
 
 namespace ringkv {
 
+// Whether the store that has given this failure will never serve again.
+inline bool is_store_gone(const Status& status) {
+  return status.reason() == StatusReason::kStoreClosed || status.reason() == StatusReason::kNodeLeft;
+}
+
 // Whether a request that has failed in this way may succeed in another try.
 inline bool is_temporary(const Status& status) {
-  if (status.reason() == StatusReason::kStoreClosed || status.reason() == StatusReason::kCutLost ||
+  if (is_store_gone(status) || status.reason() == StatusReason::kCutLost ||
       status.reason() == StatusReason::kRecordTooLarge)
     return false;
   return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kOverloaded ||

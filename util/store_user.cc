@@ -26,13 +26,20 @@ StoresOfOthers& stores_of_others() {
 
 }  // namespace
 
+std::optional<std::pair<uid_t, gid_t>> store_user_of(const std::filesystem::path& directory) {
+  struct stat owned {};
+  if (::lstat((directory / "IDENTITY").c_str(), &owned) == 0 ||
+      (::geteuid() == 0 && ::stat(directory.c_str(), &owned) == 0))
+    return std::pair(owned.st_uid, owned.st_gid);
+  return std::nullopt;
+}
+
 StoreUser::StoreUser(std::filesystem::path directory) : directory_(std::move(directory)) {
-  struct stat identity {};
-  if (::geteuid() != 0 || ::lstat((directory_ / "IDENTITY").c_str(), &identity) != 0 || identity.st_uid == 0)
-    return;
+  const auto user = store_user_of(directory_);
+  if (::geteuid() != 0 || !user || user->first == 0) return;
   StoresOfOthers& stores = stores_of_others();
   const std::lock_guard lock(stores.mutex);
-  is_listed_ = stores.owners.try_emplace(directory_, identity.st_uid, identity.st_gid).second;
+  is_listed_ = stores.owners.try_emplace(directory_, *user).second;
   stores.has_any = true;
 }
 

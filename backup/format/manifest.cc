@@ -178,6 +178,8 @@ Manifest head_from(const ParsedJson& json) {
     manifest.bucket = text_field(json, "bucket");
     require(is_bucket_name(*manifest.bucket), "bucket");
   }
+  if (json.contains("excluded_buckets")) manifest.excluded_buckets = texts_field(json, "excluded_buckets");
+  for (const std::string& name : manifest.excluded_buckets) require(is_bucket_name(name), "excluded_buckets");
   manifest.started_at_ms = number_field(json, "started_at_ms", kExpiryMsMax);
   manifest.ended_at_ms = number_field(json, "ended_at_ms", kExpiryMsMax);
   manifest.degraded = field_of(json, "degraded", ParsedJson::value_t::boolean).get<bool>();
@@ -230,6 +232,7 @@ std::string encode_manifest(const Manifest& manifest) {
   json["cluster_id"] = hex(manifest.cluster_id);
   json["version"] = manifest.version;
   if (manifest.bucket) json["bucket"] = *manifest.bucket;
+  if (!manifest.excluded_buckets.empty()) json["excluded_buckets"] = manifest.excluded_buckets;
   json["started_at_ms"] = manifest.started_at_ms;
   json["ended_at_ms"] = manifest.ended_at_ms;
   json["one_moment"] = manifest.one_moment;
@@ -277,7 +280,8 @@ BackupInfo info_of(const Manifest& manifest) {
                   .degraded = manifest.degraded,
                   .warnings = manifest.warnings,
                   .one_moment = manifest.one_moment,
-                  .completes = manifest.completes};
+                  .completes = manifest.completes,
+                  .excluded_buckets = manifest.excluded_buckets};
   for (const auto& [index, slice] : manifest.slices) {
     info.keys += slice.state.keys;
     if (!slice.file) continue;
@@ -289,7 +293,7 @@ BackupInfo info_of(const Manifest& manifest) {
 }
 
 bool is_same_series(const Manifest& a, const Manifest& b) {
-  return a.cluster_id == b.cluster_id && a.bucket == b.bucket;
+  return a.cluster_id == b.cluster_id && a.bucket == b.bucket && a.excluded_buckets == b.excluded_buckets;
 }
 
 bool has_same_buckets(const std::vector<SurveyedBucket>& a, const std::vector<SurveyedBucket>& b) {

@@ -68,7 +68,8 @@ struct Manifest {
   bool one_moment = false;                // never in a checkpoint
   std::string completes = {};
   bool has_fingerprints = false;
-  bool moment_is_off = false;  // The user has asked for no moment.
+  bool moment_is_off = false;                      // The user has asked for no moment.
+  std::vector<std::string> excluded_buckets = {};  // in order of name
 
   // These describe the manifest's own file, and aren't stored in it.
   std::string sha256 = {};

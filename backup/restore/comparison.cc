@@ -3,6 +3,7 @@
 
 #include "backup/backup_choice.h"
 #include "backup/bucket_walk.h"
+#include "backup/excluded_buckets.h"
 #include "backup/restore/key_indexer.h"
 #include "ringkv/backup.h"
 
@@ -105,6 +106,7 @@ Status compare_chain(Store& store, const Chain& chain, const ComparisonOptions& 
   Result<Survey> survey = WholeKeys(store).survey(
       {.all_buckets = !bucket, .bucket = bucket.value_or(""), .timeout = options.timeout});
   if (!survey.ok()) return survey.status();
+  leave_out(chain.newest().excluded_buckets, survey->buckets);
   aim_at(*survey, chain.newest(), *selection);
   return ClusterComparison(store, options, chain, *std::move(selection), std::move(survey->buckets), report)
       .run();

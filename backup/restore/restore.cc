@@ -9,6 +9,7 @@
 #include "backup/bucket_walk.h"
 #include "backup/clock_checks.h"
 #include "backup/cluster_survey.h"
+#include "backup/excluded_buckets.h"
 #include "backup/restore/drop_watch.h"
 #include "backup/restore/key_indexer.h"
 #include "backup/restore/restore_buckets.h"
@@ -28,7 +29,7 @@ namespace {
 constexpr std::chrono::seconds kJournalInterval{2};
 constexpr const char* kOtherModesAdvice =
     "Nothing was written. Use --mode missing to keep the cluster's keys, --mode overwrite to replace those "
-    "that the backup has, or --mode exact to also delete the others";
+    "that the backup has, or --mode exact to also delete the others. --exclude-bucket leaves a bucket out";
 
 Status check_restore_options(const RestoreOptions& options) {
   if (options.into && !options.bucket)
@@ -53,6 +54,17 @@ BucketGenerations target_generations(const Selection& selection, const std::vect
     }
   }
   return generations;
+}
+
+Status exclude_buckets(const RestoreOptions& options, const Manifest& manifest, const Survey& target,
+                       Selection& selection) {
+  std::vector<SurveyedBucket> known = manifest.buckets;
+  known.insert(known.end(), target.buckets.begin(), target.buckets.end());
+  for (const std::string& name : manifest.excluded_buckets) known.emplace_back().settings.name = name;
+  if (Status status = check_excluded(options.excluded_buckets, options.bucket, known); !status.ok())
+    return status;
+  for (const std::string& name : options.excluded_buckets) selection.buckets.erase(name);
+  return selection.buckets.empty() ? invalid_argument("the restore would leave out every bucket") : Status();
 }
 
 // The part of a restore that follows the verification of the backup.
@@ -216,6 +228,11 @@ class RestoreRun {
                " is degraded, so it may lack writes that were acknowledged; its manifest says why"));
     }
     if (!manifest.one_moment) warn(no_moment_warning(directory_, manifest));
+    for (const std::string& name : manifest.excluded_buckets) {
+      if (!options_.bucket && !is_among(options_.excluded_buckets, name))
+        warn(cat("backup ", manifest.id, " was made without ", bucket_phrase(name),
+                 ", so that is not restored"));
+    }
     report_.resumed = journal_.resumes();
     if (report_.resumed) {
       warn(cat("this continues an interrupted restore, and skips the keys that are done already; delete ",
@@ -371,6 +388,8 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   Result<Selection> selection = select_buckets(chain->newest(), options.bucket);
   if (!selection.ok()) return selection.status();
   if (options.bucket && options.into) selection->buckets[*options.bucket] = *options.into;
+  if (Status status = exclude_buckets(options, chain->newest(), *survey, *selection); !status.ok())
+    return status;
   selection->prefix = options.prefix;
   if (since) {
     const auto& all = chain->manifests;

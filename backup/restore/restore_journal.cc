@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup/clock_checks.h"
+#include "backup/excluded_buckets.h"
 #include "backup/format/file.h"
 #include "base/ring/token.h"
 #include "base/security/sha256.h"
@@ -20,9 +21,11 @@ constexpr uint64_t kJournalLifetimeMs = uint64_t{24} * 3600 * 1000;
 std::string journal_path(const RestoreOptions& options, const Manifest& manifest, uint64_t cluster_id) {
   if (options.progress_directory.empty()) return {};
   // No bucket has the name "*", and only the last part may contain a slash.
+  std::string buckets = options.bucket.value_or("*");
+  for (const std::string& name : in_order(options.excluded_buckets)) buckets += " " + name;
   const std::string identity =
-      cat(cluster_id, "/", manifest.sha256, "/", options.bucket.value_or("*"), "/",
-          options.into.value_or("*"), "/", options.shift_expiry ? "shifted" : "", "/", options.prefix);
+      cat(cluster_id, "/", manifest.sha256, "/", buckets, "/", options.into.value_or("*"), "/",
+          options.shift_expiry ? "shifted" : "", "/", options.prefix);
   return cat(options.progress_directory, "/restore-", sha256_of(identity).substr(0, 32), ".json");
 }
 

@@ -66,6 +66,7 @@ struct ClientSlowRequests;
 struct ClientRenameSite;
 struct ClientCut;
 struct ClientPauseTasks;
+struct ClientLeave;
 struct CutReport;
 struct RoutingTable;
 struct PlanOutline;
@@ -79,7 +80,7 @@ struct AdminRequest
             ClientRepair, ClientPurge, ClientScrub, ClientPartitionSizes, ClientPlanShow, ClientPlan,
             ClientCommitPlan, ClientCancelPlan, ClientTransfers, ClientThrottle, ClientForceRing,
             ClientDropBucket, ClientCompact, ClientHistory, ClientSecurity, ClientSurvey, ClientHotKeys,
-            ClientRenameSite, ClientSlowRequests, ClientCut, ClientPauseTasks> {
+            ClientRenameSite, ClientSlowRequests, ClientCut, ClientPauseTasks, ClientLeave> {
   using Boxed::Boxed;
 };
 

@@ -432,6 +432,15 @@ struct ClientCancelPlan {
   static void fields(auto& self, auto field) { field(self.epoch, {.number = 1}); }
 };
 
+// Makes the node asked leave its cluster. Only a Db sends it, to its own node. The answer is UNAVAILABLE
+// while the node waits for something.
+struct ClientLeave {
+  static constexpr RequestTraits kTraits{.name = "leave",
+                                         .effect = Effect::kRepeatable,
+                                         .role = Role::kAdmin,
+                                         .wire = {.field = 63, .content = WireContent::kFields}};
+};
+
 struct ClientRenameSite {
   std::string name;
   std::string new_name;

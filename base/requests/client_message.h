@@ -41,6 +41,8 @@ struct ClientRequest {
   WaitName wait_name = {};
   // Only within a process. The port takes a missing bucket for an empty one, so that error is no failure.
   bool bucket_may_be_missing = false;
+  // Only within a process. The write has waited behind another one of its key, which the node had accepted.
+  bool is_accepted = false;
 };
 
 struct ClientReplyKinds {

@@ -90,6 +90,8 @@ class Transaction {
               const EntryOptions& options = {});
 
  private:
+  friend class AsyncCall;
+
   TransactionState& state_;
 };
 

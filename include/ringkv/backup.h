@@ -46,6 +46,7 @@ struct BackupInfo {
   std::string damage = {};
   bool one_moment = false;     // All keys are as they were at `started_at_ms`.
   std::string completes = {};  // the backup without a moment that the same call has made just before
+  std::vector<std::string> excluded_buckets = {};  // in order of name
 };
 
 enum class BackupMoment : uint8_t {
@@ -66,6 +67,8 @@ struct BackupOptions {
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   BackupProgressCallback on_progress = {};
   BackupMoment moment = BackupMoment::kPrefer;
+  // The backup leaves these buckets out. They must exist, and `bucket` must not be set.
+  std::vector<std::string> excluded_buckets = {};
 };
 
 struct PruneReport {

@@ -118,7 +118,9 @@ enum {
   RINGKV_REASON_INDEX_BUILDING = 25,
   RINGKV_REASON_NEEDS_PEER_ADDRESS = 26,
   RINGKV_REASON_CUT_BUSY = 27,
-  RINGKV_REASON_RECORD_TOO_LARGE = 28
+  RINGKV_REASON_RECORD_TOO_LARGE = 28,
+  RINGKV_REASON_OUTCOME_LOST = 29,
+  RINGKV_REASON_NODE_LEFT = 30
 };
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
@@ -855,6 +857,12 @@ ringkv_code_t ringkv_wait_until_converged(ringkv_store_t* store, const ringkv_wa
 ringkv_code_t ringkv_wait_until_hints_drained(ringkv_store_t* store, const ringkv_wait_options_t* options,
                                               ringkv_error_t** error);
 
+// Takes a peer out of its cluster for good, as Db::leave in ringkv/db.h does. It uses only the timeout of the
+// options, which is ten minutes if they are NULL. A cancellation or a timeout doesn't undo a leave that has
+// begun.
+ringkv_code_t ringkv_leave(ringkv_store_t* store, const ringkv_wait_options_t* options,
+                           ringkv_error_t** error);
+
 // ---- Backups (docs/backup.md). The options are those of ringkv/backup.h and ringkv/restore.h.
 
 enum { RINGKV_MOMENT_PREFER = 0, RINGKV_MOMENT_REQUIRE = 1, RINGKV_MOMENT_OFF = 2 };
@@ -862,6 +870,8 @@ enum { RINGKV_MOMENT_PREFER = 0, RINGKV_MOMENT_REQUIRE = 1, RINGKV_MOMENT_OFF = 
 ringkv_backup_options_t* ringkv_backup_options_create(void);
 // The default is all buckets. "" is the default bucket.
 ringkv_code_t ringkv_backup_options_set_bucket(ringkv_backup_options_t* options, const char* bucket);
+// Each call leaves one more bucket out.
+ringkv_code_t ringkv_backup_options_exclude_bucket(ringkv_backup_options_t* options, const char* bucket);
 ringkv_code_t ringkv_backup_options_set_full(ringkv_backup_options_t* options, int full);
 ringkv_code_t ringkv_backup_options_set_strict(ringkv_backup_options_t* options, int strict);
 ringkv_code_t ringkv_backup_options_set_moment(ringkv_backup_options_t* options, int moment);
@@ -882,6 +892,8 @@ ringkv_restore_options_t* ringkv_restore_options_create(void);
 ringkv_code_t ringkv_restore_options_set_id(ringkv_restore_options_t* options, const char* id);
 ringkv_code_t ringkv_restore_options_set_mode(ringkv_restore_options_t* options, int mode);
 ringkv_code_t ringkv_restore_options_set_bucket(ringkv_restore_options_t* options, const char* bucket);
+// Each call leaves one more bucket out.
+ringkv_code_t ringkv_restore_options_exclude_bucket(ringkv_restore_options_t* options, const char* bucket);
 ringkv_code_t ringkv_restore_options_set_into(ringkv_restore_options_t* options, const char* bucket);
 ringkv_code_t ringkv_restore_options_set_prefix(ringkv_restore_options_t* options, const char* prefix,
                                                 size_t size);

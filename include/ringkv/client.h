@@ -30,6 +30,7 @@
 #include <vector>
 
 #include "ringkv/atomic.h"
+#include "ringkv/bucket.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 

@@ -25,16 +25,20 @@
 // A child that was forked inside a callback must call exec() or exit, and must not return from the callback.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <string>
 
 #include "ringkv/atomic.h"
+#include "ringkv/bucket.h"
 #include "ringkv/options.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
 
 #pragma GCC visibility push(default)
 namespace ringkv {
+
+inline constexpr std::chrono::milliseconds kLeaveTimeoutDefault = std::chrono::minutes(10);
 
 class Db : public Store {
  public:
@@ -53,6 +57,15 @@ class Db : public Store {
   // what was acknowledged as synced is on disk all the same. Of two calls both wait, and say the same. The
   // destructor closes too.
   virtual Status close() = 0;
+
+  // Hands this peer's data to the other members, and takes it out of the cluster for good. It serves until
+  // the data has moved, finishes the calls that it has accepted, and refuses later ones with
+  // StatusReason::kNodeLeft. Close it afterwards; its directory is then of no use. Peers that call this at
+  // the same time leave one after another, and each call succeeds once its peer has left.
+  //
+  // FORBIDDEN: fewer members than copies of a key would remain, so the peer stays.
+  // UNAVAILABLE: the timeout has passed. A leave that has begun goes on, and another call waits for it.
+  Status leave(std::chrono::milliseconds timeout = kLeaveTimeoutDefault);
 
   // Where HTTP is served, with the real port. Empty if it is not.
   virtual std::string http_address() const { return {}; }

@@ -11,6 +11,9 @@
 // just after it has checked the lock, so whatever the lock protects should refuse tokens below the highest
 // one it has seen.
 //
+// If AsioStore::acquire has taken it, the lock has no thread. That call's executor then renews it, calls
+// `on_lost`, and deletes the key after release() or the destructor, which don't wait for that.
+//
 // Any thread may call a Lock. The store must live until the Lock is released or destroyed. After fork(), only
 // the parent holds the lock. The child's copy is not held, and releasing or destroying it does nothing.
 #pragma once
@@ -86,6 +89,8 @@ class Lock {
   bool wait_lost(std::optional<std::chrono::milliseconds> wait = std::nullopt) const;
 
  private:
+  friend class AsyncCall;
+
   LockThread* const thread_;  // It is owned, except in the child of a fork().
 };
 

@@ -61,6 +61,9 @@ struct RestoreOptions {
   bool limit_idle_cluster = false;  // See `bytes_per_second`.
   // The call waits so long for the hints that may have counted towards W, if their members are up.
   std::chrono::milliseconds hints_timeout = std::chrono::seconds(60);
+  // The restore neither checks nor changes these buckets. The backup or the target must have each of them,
+  // and `bucket` must not be set.
+  std::vector<std::string> excluded_buckets = {};
 };
 
 // A restore sends no further keys once this many have failed. Keys that the cluster refuses for their own

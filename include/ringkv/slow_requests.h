@@ -20,8 +20,9 @@ struct SlowRequest {
   std::string client = {};   // the token's name, else the IP address, else "embedded"
   std::string token = {};    // its name, or empty
   std::string address = {};  // the client's HOST:PORT, or empty
-  std::string operation =
-      {};  // "get", "put", "delete", "update", "import", "scan", or a refused Redis command
+  // "get", "put", "delete", "update", "import", "scan", or a refused Redis command. "callback": the program's
+  // callback of a call for this key has stalled the node.
+  std::string operation = {};
   std::string bucket = {};
   std::string key = {};     // the first 64 bytes of the key, or of a scan's prefix
   bool key_hidden = false;  // `key` is empty, because the caller may not read the bucket.

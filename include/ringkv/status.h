@@ -50,7 +50,7 @@ enum class StatusReason : uint8_t {
   kHttpListenFailed = 9,    // Db::open can't listen on Options::http_address.
   kRespListenFailed = 10,   // Db::open can't listen on Options::resp_address.
   kConnectionFailed = 11,   // A node got no answer from another, because its connection failed.
-  kWaitCancelled = 12,      // WaitHandle::cancel() has ended a watch or a waiting scan.
+  kWaitCancelled = 12,      // The caller has cancelled a wait or an asynchronous call.
   kCannotPropose = 13,  // This owner can't reach or join a majority for a consistent key. Another owner may.
   kOtherSite = 14,      // The request is local, and this node is not in the client's site.
   kOtherCluster = 15,   // The addresses that a Client knows now belong to another cluster.
@@ -67,6 +67,8 @@ enum class StatusReason : uint8_t {
   kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.
   kCutBusy = 27,            // Other clients are taking or keeping moments. Try again in a second.
   kRecordTooLarge = 28,  // A scan has met a key whose siblings are too large to send. Replace or delete it.
+  kOutcomeLost = 29,     // No repetition can tell whether the write was applied. Get the key to see.
+  kNodeLeft = 30,        // The Db has left its cluster, or is about to, so trying again can't help.
 };
 
 class [[nodiscard]] Status {

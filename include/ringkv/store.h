@@ -11,8 +11,8 @@
 // Of a write there are three answers, never mixed up: ok; a Status that says that nothing was written;
 // UNKNOWN_OUTCOME: it may have been, or may yet be, also behind a later write. Repeating the call with
 // Status::operation_id() is ok if it is written now or known to have been. Else it is unknown still,
-// and says why (or INVALID_ARGUMENT); and stays so where its node has forgotten it and the key doesn't hold
-// its value: then get the key.
+// and says why (or INVALID_ARGUMENT). Once an unknown outcome has a Status::reason(), repeating can't settle
+// it: then get the key.
 //
 // The puts and deletes of one key through one store are applied in the order of their calls. An update is not
 // ordered with the other writes that are under way.
@@ -37,6 +37,7 @@
 
 namespace ringkv {
 // Internal types. They are declared here so that the shared library doesn't export them.
+class AwaitedStore;
 struct ClientRequest;
 struct ClientReply;
 struct PlanOutline;
@@ -185,7 +186,8 @@ struct ScanOptions {
   bool values = false;     // keys only, or with their values
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
   // These three are only for the scan of one group, and give INVALID_ARGUMENT elsewhere. The bounds are whole
-  // keys, and an empty one is no bound. `from` is included and `until` is excluded, in both directions.
+  // keys of that group, and an empty one is no bound. `from` is included and `until` is excluded, in both
+  // directions.
   std::string from = {};
   std::string until = {};
   bool reverse = false;  // The highest key comes first.
@@ -418,9 +420,15 @@ struct TransactOptions {
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;  // for all runs of the function together
 };
 
+class Bucket;  // It is defined in ringkv/bucket.h.
+
 class Store {
  public:
   virtual ~Store() = default;
+
+  // Returns a handle whose calls go to this bucket. It sends nothing, so it doesn't check that the bucket
+  // exists.
+  Bucket bucket(std::string name);
 
   Result<PutReceipt> put(std::string_view key, std::string_view value, const PutOptions& options = {});
   Result<GetResult> get(std::string_view key, const GetOptions& options = {});
@@ -507,6 +515,8 @@ class Store {
 
  private:
   friend class Admin;
+  friend class AsyncCall;
+  friend class AwaitedStore;
   friend class BackupRequests;
   friend class Cut;
   friend class ScanRange;
@@ -514,6 +524,7 @@ class Store {
   // Hands one request over; the callback gets the reply or why there is none.
   virtual void submit(struct ClientRequest request, std::function<void(struct ClientReply)> done) = 0;
   WaitHandle submit_wait(struct ClientRequest request, std::function<void(struct ClientReply)> done);
+  void start_exists(std::string_view key, const GetOptions& options, Callback<bool> done);
 };
 
 }  // namespace ringkv

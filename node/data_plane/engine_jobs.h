@@ -33,7 +33,7 @@ class EngineJobs {
         kind, [engine = engine_, work = std::move(work)] { work(*engine); }, counted(std::move(then)));
   }
 
-  bool is_busy() const { return running_ > 0; }
+  size_t running() const { return running_; }
 
  private:
   template <class Then>

@@ -722,6 +722,12 @@ void Life::save_and_flush(std::function<void(Status)> done) {
       [status, done = std::move(done)] { done(std::move(*status)); });
 }
 
+void Life::end_compactions() {
+  if (!is_reclaiming()) return;
+  jobs_.run(
+      Lane::kCommit, [](Engine& engine) { engine.end_compactions(); }, [] {});
+}
+
 void Life::measure_disk(std::function<void(DiskSpace)> done) {
   auto space = std::make_shared<DiskSpace>();
   auto files = std::make_shared<Status>();

@@ -183,7 +183,10 @@ class Life final : public DataPlane, private Committer::Observer {
     return coordinator_.under_way() == 0 && index_scans_.size() == 0 && committer_.is_idle() &&
            !reads_.has_waiting_clients();
   }
-  bool off_loop() const { return jobs_.is_busy(); }  // something still uses the engine
+  bool off_loop() const { return jobs_.running() > 0; }  // something still uses the engine
+  bool off_loop_but_for_reclaims() const { return jobs_.running() > reclaims_; }
+  // Makes the reclaims end soon. Nothing can be flushed afterwards.
+  void end_compactions();
 
   // Nothing in the background begins any more, or takes long. For a clean end.
   void stop_converging() {

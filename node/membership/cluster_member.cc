@@ -118,7 +118,8 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  learn_from_states();
                },
            .wall_now = [this] { return cluster_time().now; },
-           .now = [this] { return environment_.clock.now(); }},
+           .now = [this] { return environment_.clock.now(); },
+           .has_older_member = [this] { return !older_members().empty(); }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -135,6 +136,7 @@ void ClusterMember::make_cores() {
   std::vector<PeerState> known;
   if (gossip_ != nullptr) known = gossip_->all();
   PeerState own = own_state();
+  callbacks_.before_gossip(own);
   own.version = 1;  // 0 is the little that others learn from a greeting
   gossip_ = std::make_unique<StateGossip>(std::move(own), kGossipRound, environment_.random);
   take_members();
@@ -467,7 +469,9 @@ void ClusterMember::update_own_state(Time now) {
   if (now >= state_updated_at_ + kStatePause) pace_transfers();
   state_updated_at_ = now;
   absences_.look(ring_view(), now);
-  gossip_->set_own(own_state());
+  PeerState state = own_state();
+  callbacks_.before_gossip(state);
+  gossip_->set_own(std::move(state));
   // Gossip alone would take several rounds to tell all members that they must avoid this node.
   if (!view_.is_fit(self())) {
     for (const NodeId node : others_) {

@@ -64,6 +64,8 @@ class ClusterMember final : private ClusterGreetings::Observer {
     std::function<void(const Status&)> on_left;
     std::function<void(NodeId, const Status&)> on_removed;             // that node may not connect any more
     std::function<Address()> resp_address = [] { return Address(); };  // as in PeerState
+    // It may change the state that gossip is about to carry.
+    std::function<void(PeerState&)> before_gossip = [](PeerState&) {};
   };
 
   // CORRUPTION when what was found on disk is damaged.

@@ -141,7 +141,7 @@ RingEdit admitted_alone(const JoinRequest& request) {
     const Result<JoinCandidate> joiner = candidate_of(request, ring);
     if (!joiner.ok()) return joiner.status();
     const Member& member = joiner->member;
-    return (joiner->plan_only ? waits(member) : ring.open ? begun_join(member) : joined(member))(ring);
+    return (joiner->plan_only ? waits(member) : ring.open ? queued_join(member) : joined(member))(ring);
   };
 }
 
@@ -221,10 +221,16 @@ void Newcomers::on_new_name(const JoinRequest& request, const Answer& answer) {
     const Result<RingDescription> next = waits(joiner->member)(ring);
     if (!next.ok()) return answer(refusal_by_ring(next.status()));
     if (*next == ring) return answer(told_to_wait(request, ring));
-  } else if (Status status = check_may_join(ring, joiner->member); !status.ok()) {
-    return answer(refusal_by_ring(std::move(status)));
+  } else if (!may_be_queued(request) || !may_queue(ring, joiner->member)) {
+    if (Status status = check_may_join(ring, joiner->member); !status.ok())
+      return answer(refusal_by_ring(std::move(status)));
   }
   queue_.has(request) ? enqueue(request, answer) : reach_back(request, answer);
+}
+
+// No node of release 0.7.0 may meet a queued member. That release lacks the feature below.
+bool Newcomers::may_be_queued(const JoinRequest& request) const {
+  return request.features.contains(kFirstOwnerFeature) && !member_.has_older_member();
 }
 
 // Whoever can't be reached would only ever be DOWN; and another node at that address isn't he.
@@ -289,6 +295,7 @@ RingDescription Newcomers::with_queue_admitted(const RingDescription& ring) {
     }
     askers.push_back(asker);
     candidates.push_back(*std::move(candidate));
+    candidates.back().may_be_queued = may_be_queued(asker.request);
     candidates.back().guard = [this, request = asker.request](RingEdit edit) {
       return guarded(request, std::move(edit));
     };

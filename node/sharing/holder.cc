@@ -1,7 +1,6 @@
 #include "node/sharing/holder.h"
 
 #include <pthread.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -13,6 +12,7 @@
 #include "client/api/calls/start_thread.h"
 #include "node/embedded_peer.h"
 #include "storage/rocksdb/rocksdb_forks.h"
+#include "util/store_user.h"
 
 namespace ringkv {
 namespace {
@@ -25,9 +25,8 @@ thread_local const Holder* holder_of_this_thread = nullptr;
 }  // namespace
 
 Status Holder::check_may_hold(const std::string& directory) {
-  struct stat identity {};
-  if (::lstat((directory + "/IDENTITY").c_str(), &identity) == 0 && identity.st_uid != ::geteuid())
-    return forbidden(cat("only user ", identity.st_uid, " may run its node, not user ", ::geteuid(),
+  if (const auto user = store_user_of(directory); user && user->first != ::geteuid())
+    return forbidden(cat("only user ", user->first, " may run its node, not user ", ::geteuid(),
                          "; to hand the store over, stop its processes and run `chown -R` on it"));
   return check_may_use_rocksdb();
 }

@@ -185,11 +185,14 @@ class SharedDb final : public Db, public MirrorHost {
     return cat("no process runs the node of ", directory_, failure.ok() ? "" : ": " + failure.message());
   }
 
+  bool has_left() const { return !is_served_ && loop_.outage().has_node_left; }
+
   bool is_own_thread() const { return is_thread_of(*this) || holder_.is_own_thread(); }
 
   void submit(ClientRequest request, std::function<void(ClientReply)> done) override {
     if (process_.is_inherited()) return refuse_call(*this, request, inherited_store_error(), std::move(done));
     if (is_closed_) return refuse_call(*this, request, closed_store_error(name_), std::move(done));
+    if (has_left()) return refuse_call(*this, request, left_cluster_error(name_), std::move(done));
     // Callbacks belong on the client's thread, and writes keep their order there.
     if (request.caller_waits && std::holds_alternative<ClientGet>(request.body)) {
       const std::shared_ptr<Db> peer = holder_.peer();
@@ -197,8 +200,11 @@ class SharedDb final : public Db, public MirrorHost {
     }
     loop_.submit(std::move(request), [this, done = std::move(done)](ClientReply&& reply) {
       if (reply.epoch != 0) epoch_.store(reply.epoch, std::memory_order_relaxed);
-      if (reply.status.code() == StatusCode::kUnavailable && !is_served_ && !is_closed_)
-        reply.status = reply.status.with_message(cat(reply.status.message(), " (", why_unserved(), ")"));
+      if (reply.status.code() == StatusCode::kUnavailable && !is_served_ && !is_closed_) {
+        reply.status =
+            has_left() ? left_cluster_error(name_)
+                       : reply.status.with_message(cat(reply.status.message(), " (", why_unserved(), ")"));
+      }
       done(std::move(reply));
     });
   }

@@ -43,7 +43,7 @@ unsigned http_status_of(StatusCode code) {
 // The reasons that a caller can act on, beyond those that error_json names itself.
 const char* further_reason_name(StatusReason reason) {
   if (reason == StatusReason::kNoSuchBucket) return "NO_SUCH_BUCKET";
-  if (reason == StatusReason::kNodeStopping) return "NODE_STOPPING";
+  if (reason == StatusReason::kNodeStopping || reason == StatusReason::kNodeLeft) return "NODE_STOPPING";
   if (reason == StatusReason::kAtomicTooLarge) return "ATOMIC_TOO_LARGE";
   return nullptr;
 }

@@ -13,7 +13,8 @@ At import, the module loads the library that $RINGKV_LIBRARY names. If that is n
 has installed with it, or else the system's libringkv.so.0.
 
 A wrong argument raises TypeError or ValueError, and nothing is written. In the child of a fork, the calls of an
-inherited store fail with FORBIDDEN. Under gevent or eventlet, a feed or a wait_until call also ends when its greenlet
+inherited store fail with FORBIDDEN, but a shared store is opened again.
+Under gevent or eventlet, a feed or a wait_until call also ends when its greenlet
 is killed or gets a Timeout.
 """
 from ._atomic import Check, Delete, Get, Put, Update

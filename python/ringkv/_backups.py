@@ -3,11 +3,11 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from ._arguments import Path, without_nul
+from ._arguments import Path, string_of, without_nul
 from ._interruptible import wait_for
 from ._library import Handle, call_for, lib, text_of
 
@@ -53,6 +53,13 @@ def _fields_of(kind: type, function: Callable[..., int], store: Handle, options:
     document["warnings"] = [text_of(lib.ringkv_report_warning(report, index))
                             for index in range(lib.ringkv_report_warning_count(report))]
     return {name: document[name] for name in kind.__annotations__}
+
+
+def excluding(buckets: Iterable[str], options: Handle) -> Handle:
+    """Returns the options of a backup or restore, which then leave these buckets out."""
+    for bucket in [buckets] if isinstance(buckets, str) else buckets:
+        getattr(lib, f"ringkv_{options.kind}_exclude_bucket")(options, string_of("exclude_buckets", bucket))
+    return options
 
 
 def cancel(options: Handle) -> None:

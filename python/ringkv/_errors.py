@@ -60,6 +60,8 @@ class Reason(enum.Enum):
     NEEDS_PEER_ADDRESS = 26
     CUT_BUSY = 27
     RECORD_TOO_LARGE = 28
+    OUTCOME_LOST = 29
+    NODE_LEFT = 30
 
 
 class Error(Exception):

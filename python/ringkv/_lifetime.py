@@ -5,7 +5,7 @@ import atexit
 import contextlib
 import os
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ._errors import Error
 from ._library import Handle, call, lib
@@ -23,12 +23,14 @@ class Lifetime:
 
     def __init__(self, handle: Handle, log: LogForwarder | None = None) -> None:
         self.handle = handle
+        self.reopen: Callable[[], Lifetime] | None = None  # It opens a shared store again, in the child of a fork.
         self._log = log
         self._process = os.getpid()
         _open.add(self)
         _at_worker_end.register()
 
     def close(self, *, flush_log: bool = True) -> None:
+        self.reopen = None
         if os.getpid() != self._process:  # After a fork, the store belongs to the parent.
             return
         try:

@@ -1,6 +1,7 @@
 """The ways to get a Store, or a Dict with a store of its own."""
 from __future__ import annotations
 
+import functools
 import os
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -17,11 +18,11 @@ from ._store import Store
 
 
 def _open_peer(directory: bytes, options: Handle, name: str, wants_log: bool,
-               audit: Callable[[str], object] | None) -> Store:
+               audit: Callable[[str], object] | None) -> Lifetime:
     log = LogForwarder(options, name, log=wants_log, audit=audit) if wants_log or audit is not None else None
     try:
         with opening(options):
-            return Store(Lifetime(call_for("store", lib.ringkv_open, directory, options), log))
+            return Lifetime(call_for("store", lib.ringkv_open, directory, options), log)
     except BaseException:
         if log:
             log.stop()
@@ -113,14 +114,22 @@ def open(directory: str | bytes | os.PathLike[str] | os.PathLike[bytes] = "", *,
     given = dict(locals())
     if audit is not None and not callable(audit):
         raise TypeError(f"audit must be a function, not {type(audit).__name__}")
-    path = without_nul("the directory", os.fsencode(directory))
+    return Store(_start(without_nul("the directory", os.fsencode(directory)), given))
+
+
+def _start(path: bytes, given: dict[str, Any]) -> Lifetime:
+    """`given` has the arguments of `open`."""
     options = Handle.create("options")
     for option in _PEER_OPTIONS:
         option.set(options, given)
+    name = given["name"] or os.fsdecode(path) or "memory"
     try:
-        return interruptible(lambda: _open_peer(path, options, name or os.fsdecode(path) or "memory", log, audit))
+        lifetime = interruptible(lambda: _open_peer(path, options, name, given["log"], given["audit"]))
     finally:
         lib.ringkv_options_cancel(options)  # After Ctrl-C, the peer must not go on waiting in the background.
+    if given["shared"]:
+        lifetime.reopen = functools.partial(_start, os.path.realpath(path), given)
+    return lifetime
 
 
 _PEER_OPTIONS = [PeerOption(keyword, annotation) for keyword, annotation in open.__annotations__.items()

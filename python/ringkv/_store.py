@@ -4,12 +4,13 @@ from __future__ import annotations
 import ctypes
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Literal, NoReturn, Optional, TypeVar, Union, overload
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, Optional, TypeVar, Union, overload
 
+from . import _inheritance
 from ._arguments import (Bytes, Conflict, Durability, Duration, Key, Moment, Path, RestoreMode, Scope, arrays_of,
                          bytes_of, key_of, options_of, shared_options, signed_of, string_of)
 from ._atomic import Entry, atomic_of, atomic_results_of
-from ._backups import Backup, Restore, create_backup, restore_backup
+from ._backups import Backup, Restore, create_backup, excluding, restore_backup
 from ._dict import Dict
 from ._errors import Error
 from ._feeds import Feed, KeyFeed, RangeFeed
@@ -115,6 +116,15 @@ class Store(Addresses):
         """Use `ringkv.open` or `ringkv.connect` to get a store."""
         self._lifetime = lifetime
         self._handle = lifetime.handle
+        if lifetime.reopen:
+            _inheritance.add(self)
+
+    if not TYPE_CHECKING:  # A type checker would otherwise accept any attribute.
+        def __getattr__(self, name):
+            """Only a shared store in the child of a fork lacks its handle."""
+            if name != "_handle":
+                raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
+            return _inheritance.reopen(self)
 
     def get(self, key: Key, *, bucket: str | None = None, r: int | None = None, scope: Scope | None = None,
             timeout: Duration | None = None, entries: Iterable[Key] | None = None) -> GetResult:
@@ -414,28 +424,36 @@ class Store(Addresses):
         """Waits until every member answers and holds no hints."""
         self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
 
+    def leave(self, *, timeout: Duration = 600) -> None:
+        """Hands this peer's data to the other members, and takes it out of the cluster for good.
+
+        Later calls raise FailedError with Reason.NODE_LEFT. It raises FORBIDDEN if fewer members than copies of a key
+        would remain. After the timeout it raises UNAVAILABLE, but a leave that has begun goes on.
+        """
+        self._wait(lib.ringkv_leave, timeout=timeout)
+
     def create_backup(self, directory: Path, *, bucket: str | None = None, full: bool = False, strict: bool = False,
                       moment: Moment = "prefer", keep: int | None = None,
-                      bytes_per_second: int | None = None) -> Backup:
+                      bytes_per_second: int | None = None, exclude_buckets: Iterable[str] = ()) -> Backup:
         """Backs up all buckets, or one, into a local directory while the store serves (docs/backup.md).
 
         The backup is incremental if the directory has an earlier one. With `keep`, older backups are pruned.
         """
         options = options_of("backup_options", bucket=bucket, full=full, strict=strict, moment=moment, keep=keep,
                              bytes_per_second=bytes_per_second)
-        return create_backup(self._handle, options, directory)
+        return create_backup(self._handle, excluding(exclude_buckets, options), directory)
 
     def restore_backup(self, directory: Path, *, id: str | None = None, mode: RestoreMode = "empty",
                        bucket: str | None = None, into: str | None = None, prefix: Key | None = None,
                        shift_expiry: bool = False, dry_run: bool = False,
-                       bytes_per_second: int | None = None) -> Restore:
+                       bytes_per_second: int | None = None, exclude_buckets: Iterable[str] = ()) -> Restore:
         """Restores the newest backup of the directory, or the one with this `id`.
 
         By default the store must be empty. A restore is not atomic, so one that raises an error may have written keys.
         """
         options = options_of("restore_options", id=id, mode=mode, bucket=bucket, into=into, prefix=prefix,
                              shift_expiry=shift_expiry, dry_run=dry_run, bytes_per_second=bytes_per_second)
-        return restore_backup(self._handle, options, directory)
+        return restore_backup(self._handle, excluding(exclude_buckets, options), directory)
 
     def create_token(self, name: str, roles: str | Iterable[str], *, ttl: Duration | None = None) -> NewToken:
         """Creates an API token with roles such as "read", "write:BUCKET", "write:*", "monitor" and "admin"."""

@@ -139,9 +139,16 @@ void AtomicRun::on_searched(Searching& state, const Result<Record>& record, Step
   const ScopedOperation operation = scoped_operation(put_);
   if (record.ok() && !record->versions.empty() && record->versions.front().operation == operation.stored())
     state.is_found = true;
+  if (!record.ok()) state.has_failed_read = true;
   if (++state.replies < entries_.size()) return;
   if (state.is_found) return finish({}, environment_.operations.outcome_of(operation), event);
-  fail("none of its keys shows its first try, which has failed or was overwritten since", event);
+  const std::string cause = "none of its keys shows its first try, which has failed or was overwritten since";
+  if (!state.has_failed_read && !only_reads(entries_)) {
+    const Status lost =
+        unknown_outcome(cat("the atomic write may have been applied: ", cause, "; get its keys to see"));
+    return finish(lost.with_reason(StatusReason::kOutcomeLost), {}, event);
+  }
+  fail(cause, event);
   state_ = Finished();
 }
 

@@ -61,6 +61,7 @@ class AtomicRun final : public StepMachine {
   struct Searching {
     size_t replies = 0;
     bool is_found = false;
+    bool has_failed_read = false;
   };
   struct Reading {
     bool is_second_pass = false;

@@ -49,11 +49,20 @@ ClientReply retried_put(const GetRequest& get, const RingView& view, bool confir
     reply.outcome = retried.outcome;
     return reply;
   }
+  const std::vector<NodeId> owners = view.owners_of(question.place.partition);
+  if (!std::all_of(owners.begin(), owners.end(),
+                   [&view](NodeId owner) { return view.is_reachable(owner); })) {
+    return get_failure(question,
+                       unavailable("its version isn't in the record, but not all owners could be reached"));
+  }
   ClientReply reply;
-  reply.status = unknown_outcome(cat(
-      "key ", display_key(question.key), ": the operation was first sent to an earlier run of a node and ",
-      "its version isn't in the record: it was never written, or was replaced since; get the key to "
-      "see"));
+  reply.status =
+      unknown_outcome(
+          cat("key ", display_key(question.key),
+              ": the operation was first sent to an earlier run of a node and ",
+              "its version isn't in the record: it was never written, or was replaced since; get the key to "
+              "see"))
+          .with_reason(StatusReason::kOutcomeLost);
   return reply;
 }
 

@@ -330,6 +330,7 @@ void Coordinator::read_for_retry(const Arrival& arrival, const ClientPut& put,
         refusal(unknown_outcome(cat("key ", display_key(put.key),
                                     ": the update may have been applied, but this node does not have its "
                                     "results; get the key to see"))
+                    .with_reason(StatusReason::kOutcomeLost)
                     .with_operation_id(to_text(name))),
         outbox);
   }

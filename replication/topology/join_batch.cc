@@ -29,14 +29,18 @@ JoinBatch join_at_most(size_t joiners_max, const RingDescription& ring,
                        const std::vector<JoinCandidate>& candidates) {
   JoinBatch batch{ring, std::vector<std::optional<Status>>(candidates.size())};
   for (size_t i = 0; i < candidates.size(); ++i) {
-    if (candidates[i].plan_only)
-      batch.outcomes[i] = apply_guarded(candidates[i], waits(candidates[i].member), batch.ring);
+    const Member& member = candidates[i].member;
+    if (candidates[i].plan_only) {
+      batch.outcomes[i] = apply_guarded(candidates[i], waits(member), batch.ring);
+    } else if (candidates[i].may_be_queued && may_queue(batch.ring, member)) {
+      batch.outcomes[i] = apply_guarded(candidates[i], queued_join(member), batch.ring);
+    }
   }
   RingDescription trial = batch.ring;
   std::vector<Member> joiners;
   size_t last_joiner = 0;
   for (size_t i = 0; i < candidates.size() && joiners.size() < joiners_max; ++i) {
-    if (candidates[i].plan_only) continue;
+    if (batch.outcomes[i]) continue;
     const size_t members = trial.members.size();
     batch.outcomes[i] = apply_guarded(candidates[i], listed_on_trial(candidates[i].member), trial);
     if (trial.members.size() == members) continue;

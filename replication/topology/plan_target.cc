@@ -7,6 +7,7 @@
 #include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
+#include "replication/topology/ring_changes.h"
 #include "replication/topology/site_placement.h"
 
 namespace ringkv {
@@ -17,7 +18,14 @@ bool is_leaving(const Member& member) { return member.status == MemberStatus::kL
 class Target {
  public:
   explicit Target(const RingDescription& ring)
-      : ring_(ring), placement_{ring.members, site_tables(ring)}, after_(ring.members) {}
+      : ring_(ring), placement_{ring.members, site_tables(ring)}, after_(ring.members) {
+    // Every change gives the queued members their partitions. To the placer, they were not there before.
+    for (size_t i = 0; i < after_.size(); ++i) {
+      if (!is_queued(ring, after_[i]) || after_[i].lost) continue;
+      after_[i].status = MemberStatus::kNormal;
+      placement_.before[i].status = MemberStatus::kLeaving;
+    }
+  }
 
   Status operator()(const PlanJoin& step) {
     const Result<Member> joiner = find_joiner(step.name);
@@ -197,7 +205,7 @@ Result<RingChange> plan_target(const RingDescription& ring, std::span<const Plan
   Result<RingChange> change = target.finish();
   // Who leaves may have to, whatever is left.
   const auto is_leave = [](const PlanStep& step) { return std::holds_alternative<PlanLeave>(step); };
-  if (!change.ok() || std::all_of(steps.begin(), steps.end(), is_leave)) return change;
+  if (!change.ok() || (!steps.empty() && std::all_of(steps.begin(), steps.end(), is_leave))) return change;
   for (const SiteTable& table : site_tables(*change)) {
     if (Status status = check_copies_stay(ring, *change, table); !status.ok()) return status;
   }

@@ -71,6 +71,20 @@ void keep_votes(const std::vector<Member>& before, std::vector<Member>& after) {
   }
 }
 
+// Applies `edit` to the list of members, and to the one that a change leads to. The owners stay the same.
+template <class Edit>
+void edit_members(RingDescription& ring, const Edit& edit) {
+  const std::vector<Member> before = ring.members;
+  edit(ring.members);
+  renumber_tables(ring, before);
+  if (!ring.change) return;
+  const std::vector<Member> after = ring.change->members;
+  edit(ring.change->members);
+  std::vector<SiteTable> tables = site_tables(*ring.change);
+  for (SiteTable& table : tables) table.owners = renumbered(table.owners, after, ring.change->members);
+  set_site_tables(*ring.change, std::move(tables));
+}
+
 RingDescription with_change_ended(RingDescription ring) {
   RingChange change = std::move(*ring.change);
   keep_votes(ring.members, change.members);
@@ -82,7 +96,9 @@ RingDescription with_change_ended(RingDescription ring) {
 
 RingDescription with_change_cancelled(RingDescription ring) {
   const std::vector<Member> before = ring.members;
-  std::erase_if(ring.members, [](const Member& member) { return member.status == MemberStatus::kJoining; });
+  std::erase_if(ring.members, [&ring](const Member& member) {
+    return member.status == MemberStatus::kJoining && !is_queued(ring, member);
+  });
   renumber_tables(ring, before);
   // Beside one that was leaving before, and owns nothing any more, only a replacement can have begun.
   const auto is_replaced = [&](const Member& member) {
@@ -91,6 +107,7 @@ RingDescription with_change_cancelled(RingDescription ring) {
   const bool replaces = std::any_of(ring.members.begin(), ring.members.end(), is_replaced);
   const std::vector<bool> owns = owning_members(ring);
   for (size_t i = 0; i < ring.members.size(); ++i) {
+    if (ring.members[i].status == MemberStatus::kJoining) continue;
     if (owns[i] || !replaces || is_replaced(ring.members[i])) ring.members[i].status = MemberStatus::kNormal;
   }
   ring.change.reset();
@@ -216,6 +233,81 @@ Status check_may_join(const RingDescription& ring, const Member& joiner) {
   if (ring.open) return check_may_begin(ring);
   if (Status status = check_no_change(ring); !status.ok()) return status;
   return check_no_plan(ring);
+}
+
+// A drafted plan names all members, so it would not fit any more.
+bool may_queue(const RingDescription& ring, const Member& joiner) {
+  if (!ring.open || ring.plan || (check_no_change(ring).ok() && check_no_leaver(ring).ok())) return false;
+  return check_joiner(ring, joiner).ok() && !founds_site(ring, joiner) &&
+         site_named(ring, joiner.site).number != kNoSite;
+}
+
+// A member that joins with a change is a normal one among the members that the change leads to.
+bool is_queued(const RingDescription& ring, const Member& member) {
+  const Member* after = ring.change ? find_in(ring.change->members, member.name) : &member;
+  return after != nullptr && after->status == MemberStatus::kJoining;
+}
+
+RingDescription without_queued(RingDescription ring) {
+  std::set<std::string> names;
+  for (const Member& member : ring.members) {
+    if (is_queued(ring, member)) names.insert(member.name);
+  }
+  edit_members(ring, [&names](std::vector<Member>& members) {
+    std::erase_if(members, [&names](const Member& member) { return names.contains(member.name); });
+  });
+  return ring;
+}
+
+RingEdit queued_join(const Member& joiner) {
+  return [joiner](RingDescription ring) -> Result<RingDescription> {
+    if (!may_queue(ring, joiner)) return begun_join(joiner)(ring);
+    Member queued = joiner;
+    queued.status = MemberStatus::kJoining;
+    queued.voter = false;
+    std::erase_if(ring.waiting, [&](const Member& one) { return one.name == joiner.name; });
+    edit_members(ring, [&queued](std::vector<Member>& members) { insert_in_order(members, queued); });
+    if (Status status = check_hosts(ring.members); !status.ok()) return status;
+    return ring;
+  };
+}
+
+RingEdit begun_queued_joins() {
+  return [](const RingDescription& ring) -> Result<RingDescription> {
+    RingDescription without = without_queued(ring);
+    if (without == ring || !check_may_begin(ring).ok()) return ring;
+    Result<RingDescription> next = with_begun_steps(ring, {});
+    if (!next.ok()) return without;
+    next->auto_removed = 0;
+    return next;
+  };
+}
+
+Status check_own_leave(const RingDescription& ring, const Member& leaver) {
+  const auto staying = std::count_if(ring.members.begin(), ring.members.end(), [&](const Member& member) {
+    return member.site == leaver.site && member.node != leaver.node && !member.lost &&
+           member.status != MemberStatus::kLeaving;
+  });
+  const uint32_t copies = std::max(site_named(ring, leaver.site).replicas, 1U);
+  if (staying >= copies) return {};
+  return forbidden(cat(leaver.name, " stays a member, because only ", staying, " would be left for ", copies,
+                       copies == 1 ? " copy" : " copies", " of a key",
+                       ring.other_sites.empty() ? "" : " in site " + leaver.site,
+                       "; close it instead, or lower the copies with `kvctl plan replicas`"));
+}
+
+RingEdit begun_own_leave(std::string_view name) {
+  return [name = std::string(name)](const RingDescription& ring) -> Result<RingDescription> {
+    const Member* leaver = ring.find_member(name);
+    if (leaver == nullptr || leaver->status == MemberStatus::kLeaving) return ring;
+    for (const Status& status : {check_own_leave(ring, *leaver), check_no_change(ring), check_no_leaver(ring),
+                                 check_no_plan(ring)}) {
+      if (!status.ok()) return status;
+    }
+    Result<RingChange> change = plan_target(ring, std::array<PlanStep, 1>{PlanLeave{name}});
+    if (!change.ok()) return change.status();
+    return with_begun(ring, *std::move(change));
+  };
 }
 
 RingDescription with_begun(RingDescription ring, RingChange change) {

@@ -17,8 +17,18 @@ namespace ringkv {
 RingEdit begun_join(const Member& joiner);
 // The same for several members in one change.
 RingEdit begun_joins(std::vector<Member> joiners);
+// A joiner that comes while data moves, or while a leaver is still there, is *queued*. It is a member at
+// once, so that it can serve clients, but it owns nothing. The next change gives it its partitions. Members
+// of release 0.7.0 don't know that state.
+RingEdit queued_join(const Member& joiner);
+// Begins that next change. If the queued members can't get partitions, their joins are cancelled.
+RingEdit begun_queued_joins();
 // A member's copies move to the others. It stays a member, without partitions, until it is removed.
 RingEdit begun_leave(std::string_view name);
+// The same for a member that asks for it itself, if check_own_leave() allows it.
+RingEdit begun_own_leave(std::string_view name);
+// FORBIDDEN if the member's site would be left with fewer members than copies of a key.
+Status check_own_leave(const RingDescription& ring, const Member& leaver);
 // A new member takes the place of one that is gone for good, which is no member any more at the end.
 RingEdit begun_replace(std::string_view old_name, const Member& joiner);
 RingEdit begun_weight(std::string_view name, double weight);
@@ -54,6 +64,12 @@ Status check_no_plan(const RingDescription& ring);
 
 // Whether the ring takes a member now, without placing anything: for who asks often.
 Status check_may_join(const RingDescription& ring, const Member& joiner);
+
+// Whether a joiner that check_may_join() refuses can be queued instead.
+bool may_queue(const RingDescription& ring, const Member& joiner);
+bool is_queued(const RingDescription& ring, const Member& member);
+// Returns the ring without its queued members.
+RingDescription without_queued(RingDescription ring);
 
 // The ring with this change begun, whose members are in it or wait. Where there are no data yet it is made at
 // once.

@@ -1,6 +1,7 @@
 #include "replication/topology/ring_driver.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/plants.h"
 #include "base/ring/unmoved_rings.h"
@@ -8,6 +9,7 @@
 #include "replication/protocol/site_counts.h"
 #include "replication/ring/preference_list.h"
 #include "replication/topology/join_batch.h"
+#include "replication/topology/member_tables.h"
 #include "replication/topology/ring_changes.h"
 
 namespace ringkv {
@@ -232,8 +234,18 @@ std::optional<RingDriver::Step> RingDriver::next(const RingView& view, const Sta
     return Step{finished(ring.epoch), "the change of the ring is finished"};
   }
   std::optional<Step> step = next_of_members(view, state_of, now);
+  if (!step) step = next_of_queued(ring);
   if (!step) step = next_of_absent(view, state_of);
   return own_turn ? std::move(step) : std::nullopt;
+}
+
+std::optional<RingDriver::Step> RingDriver::next_of_queued(const RingDescription& ring) {
+  if (planted(Plant::kQueuedJoinerStays)) return std::nullopt;
+  std::vector<Member> queued;
+  std::copy_if(ring.members.begin(), ring.members.end(), std::back_inserter(queued),
+               [&ring](const Member& member) { return is_queued(ring, member); });
+  if (queued.empty() || ring.plan || !check_no_leaver(ring).ok()) return std::nullopt;
+  return Step{begun_queued_joins(), cat("data moves to ", names_of(queued))};
 }
 
 std::optional<RingDriver::Step> RingDriver::next_vote(const RingView& view, const StateOf& state_of,

@@ -14,6 +14,7 @@
 //   remove: a leaver without partitions keeps no hints for others any more, and the owners have pulled what
 //           it has still; or it has been unreachable for too long or has never started, which counts as a
 //           lost disk
+//   join:   nothing else is under way or drafted, and members are queued (ring_changes.h)
 //   leave:  nothing else is under way or drafted, and a majority of the voters, this one among them, haven't
 //           reached a member for their auto_remove_after. It goes as if it had been told to leave, together
 //           with all that are absent, unless an operator must decide (check_auto_removal), or some key would
@@ -68,6 +69,7 @@ class RingDriver {
   bool is_given_up(const RingView& view, NodeId node, Time now);
   std::optional<NodeId> given_up(const RingView& view, Time now);
   std::optional<Step> next_of_members(const RingView& view, const StateOf& state_of, Time now);
+  static std::optional<Step> next_of_queued(const RingDescription& ring);
   std::optional<Step> next_vote(const RingView& view, const StateOf& state_of, Time now) const;
   std::optional<Step> next_of_absent(const RingView& view, const StateOf& state_of);
   static std::vector<NodeId> given_up_by(const RingView& view, const Member& member, const StateOf& state_of);

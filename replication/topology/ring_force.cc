@@ -73,6 +73,11 @@ Status check_known_down(const RingDescription& ring, const std::vector<std::stri
 
 bool is_switched(const RingDescription& ring) { return ring.change && ring.change->switched; }
 
+// A forced ring takes back a change that is not switched, and cancels the joins that are queued.
+bool loses_its_join(const RingDescription& ring, const Member& member) {
+  return member.status == MemberStatus::kJoining && (!is_switched(ring) || is_queued(ring, member));
+}
+
 // No plan can begin during a change. Cancelling the change removes its joiners.
 std::string advice_without_force(const RingDescription& ring, const std::vector<std::string>& lost) {
   const auto remove = [](const std::string& name) {
@@ -80,7 +85,7 @@ std::string advice_without_force(const RingDescription& ring, const std::vector<
   };
   if (!ring.change || is_switched(ring)) return remove(lost.front());
   const std::vector<Member> remaining = those(ring, [&](const Member& member) {
-    return is_named(lost, member) && member.status != MemberStatus::kJoining;
+    return is_named(lost, member) && (member.status != MemberStatus::kJoining || is_queued(ring, member));
   });
   return cat("undo the change that is under way with `kvctl plan cancel`",
              remaining.empty() ? "" : ", then run " + remove(remaining.front().name));
@@ -158,7 +163,7 @@ void add_lost_sites(const RingDescription& ring, const std::vector<bool>& surviv
     bool has_survivor = false;
     for (size_t position = 0; position < ring.members.size(); ++position) {
       if (ring.members[position].site != site.name) continue;
-      if (ring.members[position].status == MemberStatus::kJoining && !is_switched(ring)) continue;
+      if (loses_its_join(ring, ring.members[position])) continue;
       has_survivor = has_survivor || survives[position];
       const std::optional<Duration> down = down_for ? down_for(ring.members[position].node) : std::nullopt;
       if (down) one.unreachable_for = std::min(one.unreachable_for.value_or(*down), *down);
@@ -204,7 +209,7 @@ Status check_force(const RingDescription& ring, const std::vector<std::string>& 
                              ", this node ", "that of epoch ", ring.epoch, ": try again in a moment"));
   }
   const Member* self = ring.find_member(sight.self);
-  if (self != nullptr && self->status == MemberStatus::kJoining && !is_switched(ring))
+  if (self != nullptr && loses_its_join(ring, *self))
     return forbidden(
         cat(self->name, " is still joining, and a forced ring would cancel that: ask another member"));
   return check_known_down(ring, lost, sight);
@@ -217,8 +222,7 @@ ForceReport force_report(const RingDescription& ring, const std::vector<std::str
   report.partitions = ring.partitions();
   std::vector<bool> survives;
   for (const Member& member : ring.members) {
-    // It came with the change that is taken back.
-    const bool goes = member.status == MemberStatus::kJoining && !is_switched(ring);
+    const bool goes = loses_its_join(ring, member);
     survives.push_back(!member.lost && !is_named(lost, member));
     if (goes && survives.back()) continue;
     (survives.back() ? report.survivors : report.lost).push_back(member.name);
@@ -255,6 +259,7 @@ RingDescription forced_ring(RingDescription ring, const std::vector<std::string>
                             uint16_t random) {
   const uint64_t epoch = ring.epoch;
   ring.plan.reset();
+  ring = without_queued(std::move(ring));
   if (ring.change && !ring.change->switched) ring = *cancelled(epoch)(ring);
   mark_lost(ring.members, lost);
   if (ring.change) mark_lost(ring.change->members, lost);

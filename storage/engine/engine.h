@@ -124,6 +124,9 @@ class Engine {
   // The engine is to be closed: what is reclaimed ends soon, with UNAVAILABLE, and so does whatever would be
   // begun. Any thread.
   virtual void stop_reclaiming() = 0;
+  // Ends all compactions, also the automatic one that a stopped reclaim() may be waiting for. No flush
+  // succeeds afterwards. It may wait for a moment.
+  virtual void end_compactions() {}
 
   virtual uint64_t disk_free_bytes() const = 0;
   virtual uint64_t disk_size_bytes() const = 0;

@@ -6,7 +6,9 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstring>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -43,6 +45,7 @@ class HeldLock final : public Files::Claim {
 
   // Call it once the lock is held.
   void take_directory() {
+    keep_cleaners_out();
     user_.emplace(directory_);
     if (is_new_) give_to_store_user(path());
     struct stat found {};
@@ -66,6 +69,16 @@ class HeldLock final : public Files::Claim {
   }
 
  private:
+  // systemd-tmpfiles deletes old files below /tmp and /var/tmp, unless a process has a lock on their
+  // directory. It holds such a lock itself while it cleans one.
+  void keep_cleaners_out() {
+    constexpr int kTries = 100;
+    const int folder = folder_.emplace(directory_, O_RDONLY | O_DIRECTORY).number();
+    for (int tries = 1; ::flock(folder, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK && tries < kTries;
+         ++tries)
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+
   // An earlier start has then left the directory open. Its foreign files may have names such as log.
   bool has_private_database() const {
     struct stat database {};
@@ -90,6 +103,7 @@ class HeldLock final : public Files::Claim {
   const fs::path directory_;
   const bool is_new_;
   const UninheritedFile file_;
+  std::optional<UninheritedFile> folder_;
   std::optional<StoreUser> user_;
   std::optional<mode_t> mode_before_;  // These two are set only if the directory had no store.
   std::vector<fs::path> made_;

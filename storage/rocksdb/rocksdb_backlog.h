@@ -35,7 +35,6 @@ class BacklogListener final : public rocksdb::EventListener {
   struct Watched {
     rocksdb::ColumnFamilyHandle* handle = nullptr;
     int files_of_stop = 0;
-    uint64_t bytes_of_slowdown = 0;
   };
 
   void measure();

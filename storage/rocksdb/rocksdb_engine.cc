@@ -1,5 +1,6 @@
 #include "storage/rocksdb/rocksdb_engine.h"
 
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 #include <unistd.h>
@@ -184,11 +185,13 @@ class RocksdbEngine final : public Engine {
     const bool is_whole_family = lower.empty() && upper >= above_all_keys();
     if (status.ok() && (is_whole_family || blobs.is_worthwhile()))
       status = blobs.run(options, [this] { return blob_round_bytes(space(), disk_reserve_bytes_); });
-    if (status.IsIncomplete()) return unavailable("the compaction was stopped, because the store is closing");
+    if (status.IsIncomplete() || status.IsShutdownInProgress())
+      return unavailable("the compaction was stopped, because the store is closing");
     return status.ok() ? Status() : rocksdb_failure("compacting", path_, status);
   }
 
   void stop_reclaiming() override { reclaiming_stopped_ = true; }
+  void end_compactions() override { rocksdb::CancelAllBackgroundWork(open_.database.get(), /*wait=*/false); }
 
   uint64_t disk_free_bytes() const override { return space().available; }
   uint64_t disk_size_bytes() const override { return space().capacity; }

@@ -58,6 +58,10 @@ rocksdb::ColumnFamilyOptions family_options(const RocksdbSizes& sizes,
   family.level_compaction_dynamic_level_bytes = true;
   family.level0_stop_writes_trigger = 2 * kDataFilesOfLevel0 + kFilesOfFullBacklog;
   family.level0_slowdown_writes_trigger = family.level0_stop_writes_trigger - kFilesFromSlowdownToStop;
+  // RocksDB's estimate of pending bytes counts level 0 again for each further level, so a large store passes
+  // any fixed limit. A deeper level that falls behind is compacted first, and level 0 then shows the backlog.
+  family.soft_pending_compaction_bytes_limit = 0;
+  family.hard_pending_compaction_bytes_limit = 0;
   family.max_compaction_bytes = sizes.compaction_bytes;
   family.table_properties_collector_factories = {erasure_trigger()};
   return family;

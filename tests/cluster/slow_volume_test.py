@@ -136,6 +136,17 @@ class Backlog(unittest.TestCase):
             volume.set(read_us=0)
             wait_until(lambda: node.json("stats")["admission.write_pace"] == 0, "compaction to catch up")
 
+    def test_a_stop_does_not_wait_for_the_compaction_that_holds_up_a_rewrite(self):
+        node = Node(*FLAGS)
+        volume = on_volume(node)
+        with node:
+            volume.set(read_us=500_000)  # A compaction would take much longer than a stop may.
+            wait_until(lambda: write_new_keys(node) or volume.count("reads", "low") > 0, "a compaction", 300)
+            self.assertNotEqual(node.kvctl("--timeout", "2s", "compact").returncode, DONE)
+
+            node.process.terminate()
+            self.assertEqual(node.process.wait(60), DONE, node.err())
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -12,8 +12,9 @@ function(manual_examples page count)
 endfunction()
 
 manual_examples(README.md 1)
-manual_examples(docs/embedding.md 5)
-target_link_libraries(example_embedding_5 PRIVATE GTest::gtest_main)
+manual_examples(docs/embedding.md 6)
+target_link_libraries(example_embedding_1 PRIVATE Boost::headers)
+target_link_libraries(example_embedding_6 PRIVATE GTest::gtest_main)
 manual_examples(docs/hot-keys.md 1)
 manual_examples(docs/locks.md 1)
 

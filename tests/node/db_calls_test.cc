@@ -1,11 +1,13 @@
 // get_many, put_many, modify, transact, scan_all and the waits, on real peers and clients.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <future>
 #include <memory>
 #include <set>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -70,6 +72,54 @@ class RealPeers : public testing::Test {
   std::vector<std::unique_ptr<Db>> peers_;
 };
 
+TEST_F(RealPeers, PeersThatLeaveAtOnceFinishTheirWritesAndThenRefuse) {
+  for (int i = 0; i < 4; ++i) add_peer(2);
+  ASSERT_EQ(wait_until_joined(*peers_[0], {.members = 4}), Status());
+  // Two puts of a key are always open, so one waits in the Db for the other.
+  const auto write_until_refused = [](Db& db) {
+    for (int written = 0;; written += 2) {
+      std::promise<Status> first;
+      db.put(db.name(), "first", {.timeout = kSlowMachine},
+             [&first](const Result<PutReceipt>& put) { first.set_value(put.status()); });
+      const Status second = db.put(db.name(), "second", {.timeout = kSlowMachine}).status();
+      const Status status = first.get_future().get();
+      if (!status.ok() || !second.ok()) return std::pair(written, status.ok() ? second : status);
+    }
+  };
+  std::vector<std::future<std::pair<int, Status>>> writers;
+  std::vector<std::future<Status>> leaves;
+  for (Db* db : {peers_[2].get(), peers_[3].get()}) {
+    ASSERT_EQ(db->put("first", "v").status(), Status());
+    writers.push_back(std::async(std::launch::async, write_until_refused, std::ref(*db)));
+    leaves.push_back(std::async(std::launch::async, [db] { return db->leave(); }));
+  }
+
+  for (auto& leave : leaves) EXPECT_EQ(leave.get(), Status());
+  for (auto& writer : writers) {
+    const auto [written, refusal] = writer.get();
+    EXPECT_GT(written, 0);
+    EXPECT_EQ(refusal.code(), StatusCode::kUnavailable) << refusal.to_string();
+    EXPECT_EQ(refusal.reason(), StatusReason::kNodeLeft);
+  }
+  EXPECT_EQ(peers_[3]->leave(), Status());
+  EXPECT_EQ(peers_[3]->get("first").status().reason(), StatusReason::kNodeLeft);
+  EXPECT_EQ(peers_[0]->leave().code(), StatusCode::kForbidden);
+  EXPECT_TRUE(peers_[0]->get("n4")->found());
+}
+
+TEST_F(RealPeers, ASlowCallbackIsNamedInTheSlowLog) {
+  Db& db = add_peer(1);
+  db.get("culprit", {},
+         [](const Result<GetResult>&) { std::this_thread::sleep_for(std::chrono::milliseconds(150)); });
+  ASSERT_EQ(db.put("victim", "v", {.timeout = kSlowMachine}).status(), Status());
+
+  const std::vector<SlowRequest> slow = Admin(db).slow_requests()->requests;
+  const auto callback = std::ranges::find(slow, "callback", &SlowRequest::operation);
+  ASSERT_NE(callback, slow.end());
+  EXPECT_EQ(callback->key, "culprit");
+  EXPECT_GE(callback->total_us, 150'000U);
+}
+
 // The parameter says whether the calls go through a Client.
 class StoreCalls : public RealPeers, public testing::WithParamInterface<bool> {
  protected:
@@ -79,6 +129,41 @@ class StoreCalls : public RealPeers, public testing::WithParamInterface<bool> {
 };
 
 INSTANTIATE_TEST_SUITE_P(DbAndClient, StoreCalls, testing::Bool());
+
+TEST_P(StoreCalls, ARepetitionThatCanNeverSettleSaysSo) {
+  ASSERT_EQ(Admin(db_).create_bucket({.name = "b", .conflict = "consistent"}), Status());
+  // No node runs these boots.
+  const std::vector<Status> repetitions = {
+      store_.increment("n", 1, {.operation_id = "00000000000000aa.1@00000000000000bb"}).status(),
+      store_.put("k", "v", {.operation_id = "00000000000000aa.2@00000000000000bb"}).status(),
+      store_
+          .atomic({AtomicEntry::put("k", "v"), AtomicEntry::put("l", "v")},
+                  {.bucket = "b", .operation_id = "00000000000000aa.3@00000000000000bb"})
+          .status()};
+
+  for (const Status& status : repetitions) {
+    EXPECT_EQ(status.code(), StatusCode::kUnknownOutcome) << status.to_string();
+    EXPECT_EQ(status.reason(), StatusReason::kOutcomeLost) << status.to_string();
+    EXPECT_EQ(status.message().find("repeat it"), std::string::npos) << status.to_string();
+    EXPECT_TRUE(status.operation_id().ends_with("bb")) << status.to_string();
+  }
+  ASSERT_EQ(db_.close(), Status());
+  EXPECT_EQ(db_.put("k", "v", {.operation_id = repetitions[1].operation_id()}).status().reason(),
+            StatusReason::kStoreClosed);
+}
+
+TEST_P(StoreCalls, AScanRefusesABoundOutsideItsGroup) {
+  ASSERT_EQ(Admin(db_).create_bucket({.name = "b", .separator = "/"}), Status());
+  const Bucket bucket = store_.bucket("b");
+  ASSERT_EQ(bucket.put("ada/2027", "v").status(), Status());
+
+  for (const char* bound : {"2028", "ada", "bob/2028"}) {
+    EXPECT_EQ(bucket.scan({.prefix = "ada/", .from = bound}).status().code(), StatusCode::kInvalidArgument);
+    EXPECT_EQ(bucket.scan({.prefix = "ada/", .until = bound}).status().code(), StatusCode::kInvalidArgument);
+  }
+  for (const char* until : {"ada/2028", "ada0"})
+    EXPECT_EQ(bucket.scan({.prefix = "ada/20", .from = "ada/", .until = until})->entries.size(), 1U);
+}
 
 TEST_P(StoreCalls, ConcurrentTransactionsLoseNoWriteAndReportNoStaleView) {
   ASSERT_EQ(Admin(db_).create_bucket({.name = "b", .conflict = "consistent"}), Status());

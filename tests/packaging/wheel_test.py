@@ -71,6 +71,13 @@ class Contents(unittest.TestCase):
         self.assertEqual(re.findall(r"wheel needs glibc 2\.(\d+)", (ROOT / "docs/install.md").read_text()),
                          [str(promised)])
 
+    def test_a_process_that_has_loaded_gflags_can_use_the_wheel(self):
+        script = ("import ctypes; ctypes.CDLL('libgflags.so.2.2', ctypes.RTLD_GLOBAL)\n"
+                  "import ringkv; print(ringkv.open(in_memory=True).increment('n'))")
+        done = subprocess.run(["python3", "-c", script], cwd=self.folder, env={"PATH": os.environ["PATH"]},
+                              capture_output=True, text=True, check=False)
+        self.assertEqual((done.stdout, done.stderr), ("1\n", ""))
+
     def test_the_library_is_stripped(self):
         self.assertNotRegex(output_of(["readelf", "--sections", self.folder / "ringkv/libringkv.so.0"]),
                             r"\.symtab|\.debug_")

@@ -85,6 +85,7 @@ std::vector<std::pair<ClientRequest::Body, RoleSet>> roles_by_request() {
           {ClientRenameSite{}, kAdminRole},
           {ClientThrottle{}, kAdminRole},
           {ClientPauseTasks{}, kAdminRole},
+          {ClientLeave{}, kAdminRole},
           {ClientForceRing{}, kAdminRole},
           {security(SecurityAction::kWhoAmI), kEveryRole},
           {security(SecurityAction::kTlsCa), kEveryRole},

@@ -1,4 +1,5 @@
 """Nothing that happens to a store's directory, and no other open, locks the store's processes out."""
+import fcntl
 import itertools
 import os
 import shutil
@@ -27,6 +28,15 @@ class Files(Sharing):
         self.assertEqual(second.increment("n"), 1)
         first.close()
         self.assertEqual(second.increment("n", timeout=WAIT_S), 2)
+
+    def test_an_open_store_has_the_lock_that_keeps_systemd_tmpfiles_out(self):
+        db = self.open_shared()
+        folder = os.open(self.data, os.O_RDONLY)
+        self.addCleanup(os.close, folder)
+        with self.assertRaises(BlockingIOError):
+            fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        db.close()
+        fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
 
     def test_deleted_files_of_the_holder_are_made_again(self):
         member = self.start_member(client_address="127.0.0.1:0")
@@ -146,6 +156,16 @@ class Root(Sharing):
             os._exit(0)
         """)
         self.assertEqual(root.wait(WAIT_S), 0)
+        self.assertEqual(self.ask(self.start_member(AS_NOBODY), "db.increment('n')"), "2")
+
+    def test_a_store_that_root_founds_belongs_to_the_owner_of_its_directory(self):
+        self.data.mkdir()
+        os.chown(self.data, NOBODY, NOBODY)
+        with self.assert_fails(ringkv.Code.FORBIDDEN, f"only user {NOBODY}"):
+            self.open_shared()
+        self.assertEqual(list(self.data.iterdir()), [])
+        with ringkv.open(self.data, bootstrap=True, replicas=1, partitions=16) as db:
+            db.increment("n")
         self.assertEqual(self.ask(self.start_member(AS_NOBODY), "db.increment('n')"), "2")
 
     def test_a_file_named_identity_gets_its_owner_nothing(self):

@@ -2,7 +2,7 @@
 import sys
 import unittest
 
-from sharing import Sharing
+from sharing import Sharing, needs_root
 from support import ringkv
 
 LOAD = """
@@ -16,6 +16,14 @@ try:
 except ringkv.Error as error:
     print("Lower `memory_bytes`" in error.message or "thread" in error.message)
 """
+# With so many heaps, glibc ignores a later limit on their number.
+THREADS = """
+import threading
+ready = threading.Barrier(10)
+def work(): kept = bytearray(10_000); ready.wait(); threading.Event().wait()
+for _ in range(9): threading.Thread(target=work, daemon=True).start()
+ready.wait()
+"""
 NO_PROVIDER = "openssl_conf = init\n[init]\nproviders = all\n[all]\nnull = null\n[null]\nactivate = 1\n"
 
 
@@ -23,6 +31,21 @@ class Limits(Sharing):
     def test_any_limit_on_the_address_space_gives_an_error_or_a_store(self):
         answers = [self.run_program(sys.executable, "-c", LOAD, str(mebibytes)) for mebibytes in range(48, 1200, 48)]
         self.assertEqual({(answer.returncode, answer.stdout) for answer in answers}, {(0, "True\n"), (0, "worked\n")})
+
+    def test_a_program_with_many_threads_gets_an_error_or_a_store(self):
+        for mebibytes in (550, 570, 1500):
+            answer = self.run_program(sys.executable, "-c", THREADS + LOAD.replace("bytes(1000)", "bytes(50_000)"),
+                                      str(mebibytes))
+            self.assertIn((answer.returncode, answer.stdout), {(0, "True\n"), (0, "worked\n")}, answer.stderr)
+
+    @needs_root
+    def test_an_open_under_mlockall_takes_little_memory(self):
+        self.assert_script_prints("""
+            import ctypes, resource, ringkv
+            if ctypes.CDLL(None).mlockall(3) == 0:  # MCL_CURRENT | MCL_FUTURE
+                ringkv.open("data", bootstrap=True, replicas=1, memory_bytes=32 << 20).close()
+            print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss < 700 << 10)
+        """, "True\n")
 
     def test_more_memory_than_exists_is_refused_in_each_process(self):
         for _ in range(2):

@@ -34,6 +34,30 @@ class Pools(TestCase):
                         print(os.path.exists(sys.argv[1] + "/SOCKET"), ringkv.open(sys.argv[1]).get("n").value)
                 """, "False b'1'\n", method)
 
+    def test_workers_use_a_dict_that_was_opened_at_import(self):
+        for method in METHODS:
+            with self.subTest(method):
+                self.assert_program_prints("""
+                    import multiprocessing, os, sys, ringkv
+
+                    # The fork server imports the module once, and has its own arguments.
+                    db = ringkv.open_dict(os.environ.setdefault("DATA", sys.argv[-1]), timeout=30)
+
+                    def count(word):
+                        db.modify(word, lambda n: n + 1, default=0)
+
+                    if __name__ == "__main__":
+                        os.environ["PYTHONPATH"] += os.pathsep + os.getcwd()
+                        import program
+                        context = multiprocessing.get_context(sys.argv[1])
+                        context.set_forkserver_preload(["program"])
+                        with context.Pool(2) as pool:
+                            pool.map(program.count, "to be or not to be".split())
+                            pool.close()
+                            pool.join()
+                        print(sum(db.values()))
+                """, "6\n", method)
+
     def test_no_write_is_unknown_while_workers_come_and_go(self):
         self.assert_program_prints("""
             import functools, multiprocessing, ringkv

@@ -73,7 +73,9 @@ int report_pruning(const Target& target, const Result<PruneReport>& report) {
 Row backup_row(const BackupInfo& backup) {
   if (backup.content_digest.empty()) return {backup.id, "-", "-", "-", "-", "-", "-", "damaged"};
   const auto time = [](uint64_t ms) { return utc_text(ms).substr(0, 19) + 'Z'; };
-  const std::string bucket = backup.bucket.value_or("(all)");
+  std::string bucket = backup.bucket.value_or("(all)");
+  for (const std::string& name : backup.excluded_buckets)
+    bucket += ",-" + (name.empty() ? "(default)" : name);
   return {backup.id,
           backup.parent.empty() ? "full" : "incremental",
           bucket.empty() ? "(default)" : bucket,
@@ -226,6 +228,7 @@ void add_backup_creation(CommandLine& line, CLI::App& backup) {
       "kvctl backup create carts-backups --bucket carts --strict");
   add_words(create, {{"DIR", "The directory of backups; it is made if it doesn't exist"}});
   auto& options = line.keep<BackupOptions>();
+  add_excluded_buckets(create, options.excluded_buckets);
   create.add_flag("--full", options.full, "Make a full backup, even if DIR is of another cluster");
   add_backup_rate(create, options.bytes_per_second, "Read at most this many bytes a second (default: 50MB)");
   create.add_flag("--strict", options.strict, "Fail with exit code 3 instead of making a degraded backup");

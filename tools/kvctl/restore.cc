@@ -134,6 +134,7 @@ void add_restore_flags(CLI::App& restore, RestoreOptions& options) {
           "--prefix", [&options](const std::string& typed) { options.prefix = restore_prefix_of(typed); },
           "Restore only the keys that begin with this")
       ->type_name("P");
+  add_excluded_buckets(restore, options.excluded_buckets);
   restore.add_flag("--shift-expiry", options.shift_expiry,
                    "Add the time since the backup's start to every expiry. Without it, values that have "
                    "expired are left out");

@@ -12,6 +12,7 @@
 #include "client/api/admin/joined.h"
 #include "client/api/calls/client_wording.h"
 #include "client/api/calls/own_thread.h"
+#include "util/request_retry.h"
 
 namespace ringkv {
 namespace {
@@ -46,7 +47,7 @@ class ClusterWait {
       // For one node, a check tells whether it answers now. Gossip may still describe its previous process.
       const Result<ClusterStatus> cluster =
           options_.member.empty() ? admin().status() : admin().checked_status();
-      if (cluster.status().reason() == StatusReason::kStoreClosed) return cluster.status();
+      if (is_store_gone(cluster.status())) return cluster.status();
       if (cluster.status().code() == StatusCode::kForbidden) return cluster.status();
       Missing missing =
           cluster.ok() ? missing_members(*cluster, options_.members) : cluster.status().to_string();

@@ -9,6 +9,8 @@
 #include <atomic>
 #include <cstddef>
 #include <functional>
+#include <string>
+#include <string_view>
 
 #include "base/requests/client_message.h"
 
@@ -22,7 +24,17 @@ class CallBacklog {
   using Done = std::function<void(ClientReply)>;
   using Serve = std::function<void(ClientRequest&&, Done&&)>;
 
-  explicit CallBacklog(Serve serve, size_t calls_max = kCallsMax);
+  // It describes a call whose callback has kept the loop for at least kSlowCallback.
+  struct SlowCallback {
+    std::string_view operation;
+    std::string bucket;
+    std::string key;  // or a scan's prefix; only its first bytes
+    Duration took = {};
+  };
+  static constexpr Duration kSlowCallback = std::chrono::milliseconds(100);
+  using OnSlowCallback = std::function<void(const SlowCallback&)>;
+
+  explicit CallBacklog(Serve serve, size_t calls_max = kCallsMax, OnSlowCallback on_slow_callback = {});
 
   // For a millisecond, where it is full. Before task_for(), by every thread but the loop's.
   void hold_up_caller() const;
@@ -37,9 +49,11 @@ class CallBacklog {
  private:
   bool is_full(size_t calls, size_t bytes) const { return calls >= calls_max_ || bytes >= kBytesMax; }
   void leave(size_t bytes);
+  void serve_and_time(ClientRequest&& request, Done&& done);
 
   const Serve serve_;
   const size_t calls_max_;
+  const OnSlowCallback on_slow_callback_;
   std::atomic<size_t> calls_ = 0;
   std::atomic<size_t> bytes_ = 0;
   size_t unanswered_ = 0;  // of the loop

@@ -4,6 +4,7 @@
 #include "base/requests/request_kinds.h"
 #include "base/requests/security_requests.h"
 #include "base/text.h"
+#include "util/request_retry.h"
 
 namespace ringkv {
 namespace {
@@ -83,6 +84,21 @@ Status unknown_put(const ClientRequest& request, std::string_view why) {
       .with_operation_id(name);
 }
 
+Status unknown_repetition(const ClientRequest& request, const Status& failure) {
+  const bool is_lost =
+      failure.reason() == StatusReason::kOutcomeLost || failure.reason() == StatusReason::kNoSuchBucket;
+  if (!is_lost && !is_store_gone(failure)) return unknown_put(request, failure.message());
+  const auto& put = std::get<ClientPut>(request.body);
+  const std::string name = to_text(OperationName{put.operation, put.first_tried});
+  const std::string doubt =
+      failure.code() == StatusCode::kUnknownOutcome
+          ? failure.message()
+          : cat(subject_of(request), "it may have been written before, and ", failure.message());
+  return unknown_outcome(cat(doubt, " (operation id ", name, ")"))
+      .with_operation_id(name)
+      .with_reason(is_lost ? StatusReason::kOutcomeLost : failure.reason());
+}
+
 ClientPut name_of_write(const ClientPut& put) {
   return {.key = put.key,
           .change = without_payload(put.change),
@@ -92,7 +108,7 @@ ClientPut name_of_write(const ClientPut& put) {
 
 void keep_repetition_unknown(const ClientPut& repeated, ClientReply& reply) {
   if (!reply.status.ok() && !is_last_word(reply, repeated.first_tried, /*repetition_may_come=*/true))
-    reply.status = unknown_put({repeated}, reply.status.message());
+    reply.status = unknown_repetition({repeated}, reply.status);
 }
 
 void name_operation(ClientReply& reply, const OperationId& operation, Boot first_tried) {

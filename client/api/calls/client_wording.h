@@ -36,6 +36,9 @@ bool is_last_word(const ClientReply& failure, Boot first_tried, bool repetition_
 
 // UNKNOWN_OUTCOME, with the name by which the operation can be repeated.
 Status unknown_put(const ClientRequest& request, std::string_view why);
+// Like unknown_put(), for a repetition that has ended with `failure`. If no further one can settle the write,
+// the result has a reason, and doesn't advise repeating.
+Status unknown_repetition(const ClientRequest& request, const Status& failure);
 // A copy of `put` with only the fields that unknown_put() and the functions below read.
 ClientPut name_of_write(const ClientPut& put);
 // For a put that its caller has repeated with an operation id. Unless the failure in `reply` holds for the

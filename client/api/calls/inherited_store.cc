@@ -17,7 +17,7 @@ Status inherited_store_error() {
 void refuse_call(const Store& store, const ClientRequest& request, Status why,
                  std::function<void(ClientReply)> done) {
   const auto* put = std::get_if<ClientPut>(&request.body);
-  if (put != nullptr && put->first_tried) why = unknown_put(request, why.message());
+  if (put != nullptr && put->first_tried) why = unknown_repetition(request, why);
   call_back_in_turn(store, [done = std::move(done), why] { done({.status = why}); });
 }
 

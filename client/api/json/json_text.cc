@@ -240,6 +240,7 @@ std::string error_json(const Status& status) {
   if (status.reason() == StatusReason::kOutOfBounds) error["reason"] = "OUT_OF_BOUNDS";
   if (status.reason() == StatusReason::kNoSuchIndex) error["reason"] = "NO_SUCH_INDEX";
   if (status.reason() == StatusReason::kIndexBuilding) error["reason"] = "INDEX_BUILDING";
+  if (status.reason() == StatusReason::kOutcomeLost) error["reason"] = "OUTCOME_LOST";
   if (status.code() == StatusCode::kConditionFailed) error["revision"] = status.revision();
   if (const std::optional<size_t> index = status.index()) error["index"] = *index;
   return one_line({{"error", error}});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -13,39 +14,45 @@
 namespace ringkv {
 namespace {
 
-Result<PutReceipt> write_modification(Store& store, std::string_view key, const Modification& change,
-                                      PutOptions options) {
+Steps<Result<PutReceipt>> write_modification(const AwaitedStore& store, std::string_view key,
+                                             const Modification& change, PutOptions& options) {
   Result<PutReceipt> receipt = PutReceipt();
-  const auto write = [&](const std::string& operation_id, std::chrono::milliseconds timeout) {
+  const auto write = [&](const std::string& operation_id,
+                         std::chrono::milliseconds timeout) -> Steps<Status> {
     options.operation_id = operation_id;
     options.timeout = timeout;
-    receipt = change.kind() == Modification::Kind::kRemove ? store.remove(key, options)
-                                                           : store.put(key, change.value(), options);
-    return receipt.status();
+    if (change.kind() == Modification::Kind::kRemove) {
+      receipt = co_await store.remove(key, options);
+    } else {
+      receipt = co_await store.put(key, change.value(), options);
+    }
+    co_return receipt.status();
   };
-  const Status status = write_until_settled(cat("key ", display_key(key)), options.timeout, write);
-  if (!status.ok()) return status;
-  return receipt;
+  const WriteTry tried = std::cref(write);
+  const std::string subject = cat("key ", display_key(key));
+  const Status status = co_await write_until_settled(store.waiter(), subject, options.timeout, tried);
+  if (!status.ok()) co_return status;
+  co_return receipt;
 }
 
 // Reads, calls the function and writes, once. The deadline is moved by the time that the function takes.
-Result<PutReceipt> attempt_modification(Store& store, std::string_view key, const Store::Modifier& function,
-                                        const ModifyOptions& options,
-                                        std::chrono::steady_clock::time_point& deadline) {
-  Result<GetResult> read =
-      store.get(key, {.bucket = options.bucket,
-                      .r = options.r,
-                      .timeout = std::max(time_until(deadline), std::chrono::milliseconds(1)),
-                      .scope = options.scope});
-  if (!read.ok()) return read.status();
+Steps<Result<PutReceipt>> attempt_modification(const AwaitedStore& store, std::string_view key,
+                                               const Store::Modifier& function, const ModifyOptions& options,
+                                               std::chrono::steady_clock::time_point& deadline) {
+  const GetOptions reading{.bucket = options.bucket,
+                           .r = options.r,
+                           .timeout = std::max(time_until(deadline), std::chrono::milliseconds(1)),
+                           .scope = options.scope};
+  Result<GetResult> read = co_await store.get(key, reading);
+  if (!read.ok()) co_return read.status();
   if (read->type != ValueType::kString) {
-    return invalid_argument(cat("key ", display_key(key), " holds a ", name_of(read->type),
-                                ", which modify would turn into a string; change it with an update"));
+    co_return invalid_argument(cat("key ", display_key(key), " holds a ", name_of(read->type),
+                                   ", which modify would turn into a string; change it with an update"));
   }
   const std::chrono::milliseconds left = time_until(deadline);
   if (left.count() <= 0) {
-    return unavailable(cat("key ", display_key(key), ": the read took the whole timeout of ",
-                           text_of(options.timeout), "; nothing was written"));
+    co_return unavailable(cat("key ", display_key(key), ": the read took the whole timeout of ",
+                              text_of(options.timeout), "; nothing was written"));
   }
 
   const auto called_at = std::chrono::steady_clock::now();
@@ -53,28 +60,29 @@ Result<PutReceipt> attempt_modification(Store& store, std::string_view key, cons
   deadline += std::chrono::steady_clock::now() - called_at;
   const bool removes_nothing = change.kind() == Modification::Kind::kRemove && !read->found();
   if (change.kind() == Modification::Kind::kKeep || removes_nothing)
-    return PutReceipt{.epoch = read->epoch, .context = std::move(read->context), .revision = read->revision};
-  return write_modification(store, key, change,
-                            {.bucket = options.bucket,
-                             .context = std::move(read->context),
-                             .w = options.w,
-                             .durability = options.durability,
-                             .primary = options.primary,
-                             .ttl = options.ttl,
-                             .timeout = left,
-                             .scope = options.scope,
-                             .default_expires_at_ms = read->last_expires_at_ms});
+    co_return PutReceipt{
+        .epoch = read->epoch, .context = std::move(read->context), .revision = read->revision};
+  PutOptions writing{.bucket = options.bucket,
+                     .context = std::move(read->context),
+                     .w = options.w,
+                     .durability = options.durability,
+                     .primary = options.primary,
+                     .ttl = options.ttl,
+                     .timeout = left,
+                     .scope = options.scope,
+                     .default_expires_at_ms = read->last_expires_at_ms};
+  co_return co_await write_modification(store, key, change, writing);
 }
 
 }  // namespace
 
 // Only CONDITION_FAILED leads to another attempt. write_until_settled() never returns it after an unknown
 // outcome.
-Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Store::Modifier& function,
-                                   const ModifyOptions& options) {
-  if (!function) return invalid_argument("modify needs a function, and this one is empty");
-  if (options.timeout.count() <= 0) return invalid_argument("the timeout must be longer than 0");
-  if (options.attempts == 0) return invalid_argument("modify needs at least 1 attempt");
+Steps<Result<PutReceipt>> read_and_modify(const AwaitedStore& store, std::string_view key,
+                                          const Store::Modifier& function, const ModifyOptions& options) {
+  if (!function) co_return invalid_argument("modify needs a function, and this one is empty");
+  if (options.timeout.count() <= 0) co_return invalid_argument("the timeout must be longer than 0");
+  if (options.attempts == 0) co_return invalid_argument("modify needs at least 1 attempt");
   ModifyOptions bounded = options;
   bounded.timeout = std::min<std::chrono::milliseconds>(options.timeout, std::chrono::hours(24));
   auto deadline = std::chrono::steady_clock::now() + bounded.timeout;
@@ -82,18 +90,19 @@ Result<PutReceipt> read_and_modify(Store& store, std::string_view key, const Sto
     return std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
   };
 
-  ModifyTurn turn(store, options.bucket, key);
+  ModifyTurn turn(store.store(), options.bucket, key);
   for (uint32_t attempts = 1;; ++attempts) {
-    if (attempts > 1 || (options.attempts > 1 && turn.is_contended())) turn.await(time_left() / 2);
+    if (attempts > 1 || (options.attempts > 1 && turn.is_contended()))
+      co_await turn.await(store.waiter(), time_left() / 2);
     const Duration left_before = time_left();
-    Result<PutReceipt> receipt = attempt_modification(store, key, function, bounded, deadline);
+    Result<PutReceipt> receipt = co_await attempt_modification(store, key, function, bounded, deadline);
     if (receipt.status().code() != StatusCode::kConditionFailed || attempts == options.attempts)
-      return receipt;
+      co_return receipt;
     const Duration left = time_left();
-    const Status ended = pause_after_conflict(
-        receipt.status(),
-        {.number = attempts, .took = left_before - left, .left = left, .timeout = bounded.timeout});
-    if (!ended.ok()) return ended;
+    const LostAttempt lost{
+        .number = attempts, .took = left_before - left, .left = left, .timeout = bounded.timeout};
+    const Status ended = co_await pause_after_conflict(store.waiter(), receipt.status(), lost);
+    if (!ended.ok()) co_return ended;
   }
 }
 

@@ -13,7 +13,7 @@ namespace {
 // A line exists only while a call is in it.
 struct ModifyLines {
   ForkSafeMutex mutex;
-  std::map<ModifyTurn::Name, std::deque<std::condition_variable_any*>> by_name;
+  std::map<ModifyTurn::Name, std::deque<Waiter*>> by_name;
 };
 
 // It is never destroyed, because other threads may still call while the process exits.
@@ -25,15 +25,16 @@ ModifyLines& modify_lines() {
 }  // namespace
 
 ModifyTurn::~ModifyTurn() {
-  if (!is_in_line_) return;
+  if (waiter_ == nullptr) return;
   ModifyLines& lines = modify_lines();
   const std::lock_guard lock(lines.mutex);
   const auto line = lines.by_name.find(name_);
-  std::erase(line->second, &is_first_);
+  const bool was_first = line->second.front() == waiter_.get();
+  std::erase(line->second, waiter_.get());
   if (line->second.empty()) {
     lines.by_name.erase(line);
-  } else {
-    line->second.front()->notify_one();
+  } else if (was_first) {
+    line->second.front()->wake();
   }
 }
 
@@ -43,13 +44,26 @@ bool ModifyTurn::is_contended() const {
   return lines.by_name.contains(name_);
 }
 
-void ModifyTurn::await(Duration patience) {
-  if (std::exchange(is_in_line_, true)) return;
+Steps<bool> ModifyTurn::await(Waiter& waiter, Duration patience) {
+  if (waiter_ != nullptr) co_return is_first();
+  {
+    ModifyLines& lines = modify_lines();
+    const std::lock_guard lock(lines.mutex);
+    lines.by_name[name_].push_back(&waiter);
+    waiter_ = waiter.shared_from_this();
+  }
+  const Waiter::TimePoint end = std::chrono::steady_clock::now() + patience;
+  while (!is_first()) {
+    if (waiter.is_cancelled() || std::chrono::steady_clock::now() >= end) co_return false;
+    co_await waiter.until(end);
+  }
+  co_return true;
+}
+
+bool ModifyTurn::is_first() const {
   ModifyLines& lines = modify_lines();
-  std::unique_lock lock(lines.mutex);
-  auto& line = lines.by_name[name_];
-  line.push_back(&is_first_);
-  is_first_.wait_for(lock, patience, [&] { return line.front() == &is_first_; });
+  const std::lock_guard lock(lines.mutex);
+  return lines.by_name.at(name_).front() == waiter_.get();
 }
 
 }  // namespace ringkv

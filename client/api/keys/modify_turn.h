@@ -1,15 +1,17 @@
-// Lets the threads that compete for one key through one store take turns, in the order of their arrival.
+// Lets the calls that compete for one key through one store take turns, in the order of their arrival.
 //
-// A store sends its writes of a key one after another. Without turns, each thread's write would wait behind
+// A store sends its writes of a key one after another. Without turns, each call's write would wait behind
 // those of all the others, and be out of date by then. Turns only save work; correctness doesn't need them.
 #pragma once
 
-#include <condition_variable>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <tuple>
 
 #include "base/time.h"
+#include "client/api/calls/steps.h"
+#include "client/api/calls/waiter.h"
 #include "ringkv/store.h"
 
 namespace ringkv {
@@ -20,21 +22,22 @@ class ModifyTurn {
 
   ModifyTurn(const Store& store, std::string_view bucket, std::string_view key)
       : name_(&store, bucket, key) {}
-  // The next thread gets its turn.
+  // The next call gets its turn.
   ~ModifyTurn();
   ModifyTurn(const ModifyTurn&) = delete;
   ModifyTurn& operator=(const ModifyTurn&) = delete;
 
-  // Returns true if some thread has or awaits a turn for the key.
+  // Returns true if some call has or awaits a turn for the key.
   bool is_contended() const;
-  // Waits at most for `patience`, because the thread that has the turn runs a user's function. A second call
-  // does nothing.
-  void await(Duration patience);
+  // Waits at most for `patience`, because the call that has the turn runs a user's function. Returns whether
+  // it has the turn. A second call doesn't wait.
+  Steps<bool> await(Waiter& waiter, Duration patience);
 
  private:
+  bool is_first() const;
+
   const Name name_;
-  std::condition_variable_any is_first_;
-  bool is_in_line_ = false;
+  std::shared_ptr<Waiter> waiter_;  // It is set once the call is in the line.
 };
 
 }  // namespace ringkv

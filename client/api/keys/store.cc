@@ -4,6 +4,7 @@
 #include "base/requests/client_message.h"
 #include "base/requests/update_codec.h"
 #include "base/text.h"
+#include "client/api/calls/awaited_store.h"
 #include "client/api/calls/reply_result.h"
 #include "client/api/calls/request_timeout.h"
 #include "client/api/keys/atomic_reply.h"
@@ -12,6 +13,7 @@
 #include "client/api/keys/named_entries.h"
 #include "client/api/keys/scan_call.h"
 #include "client/api/keys/update_reply.h"
+#include "ringkv/bucket.h"
 
 namespace ringkv {
 namespace {
@@ -87,6 +89,12 @@ Result<ClientRequest> get_request(std::string_view key, const GetOptions& option
   return ClientRequest{std::move(get), timeout_from(options.timeout)};
 }
 
+Result<bool> existence_from(ClientReply reply) {
+  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(std::move(reply));
+  if (!answer.ok()) return answer.status();
+  return answer->found;
+}
+
 ClientRequest awaited(ClientRequest request) {
   request.caller_waits = true;
   return request;
@@ -107,6 +115,8 @@ std::string operation_id_in(const Status& status) {
       message.substr(start, message.find_first_not_of("0123456789abcdef.@", start) - start);
   return operation_name_from(id) ? id : "";
 }
+
+Bucket Store::bucket(std::string name) { return {*this, std::move(name)}; }
 
 void Store::put(std::string_view key, std::string_view value, const PutOptions& options,
                 Callback<PutReceipt> done) {
@@ -170,11 +180,7 @@ Result<AtomicResult> Store::atomic(const std::vector<AtomicEntry>& entries, cons
 }
 
 Result<int64_t> Store::increment(std::string_view key, int64_t amount, const UpdateOptions& options) {
-  UpdateOptions strict = options;
-  strict.keep_going = false;  // A number can't name a fault.
-  const Result<UpdateResult> updated = update(key, {Operation::increment(amount)}, strict);
-  if (!updated.ok()) return updated.status();
-  return updated->results.front().number;
+  return AwaitedStore(*this).increment(key, amount, options).run();
 }
 
 Result<PutReceipt> Store::put(std::string_view key, std::string_view value, const PutOptions& options) {
@@ -203,10 +209,15 @@ Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
 Result<bool> Store::exists(std::string_view key, const GetOptions& options) {
   Result<ClientRequest> request = get_request(key, options, false);
   if (!request.ok()) return request.status();
-  const Result<ExistsAnswer> answer = result_from<ExistsAnswer>(
+  return existence_from(
       await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
-  if (!answer.ok()) return answer.status();
-  return answer->found;
+}
+
+void Store::start_exists(std::string_view key, const GetOptions& options, Callback<bool> done) {
+  Result<ClientRequest> request = get_request(key, options, false);
+  if (!request.ok()) return done(request.status());
+  submit(*std::move(request),
+         [done = std::move(done)](ClientReply reply) { done(existence_from(std::move(reply))); });
 }
 
 Result<ScanPage> Store::scan(const ScanOptions& options) {
@@ -225,17 +236,17 @@ WaitHandle Store::scan(const ScanOptions& options, Callback<ScanPage> done) {
 
 std::vector<Result<GetResult>> Store::get_many(const std::vector<std::string>& keys,
                                                const GetOptions& options) {
-  return get_batch(*this, keys, options);
+  return get_batch(AwaitedStore(*this), keys, options).run();
 }
 
 std::vector<Result<PutReceipt>> Store::put_many(const std::vector<PutEntry>& entries,
                                                 const PutOptions& options) {
-  return put_batch(*this, entries, options);
+  return put_batch(AwaitedStore(*this), entries, options).run();
 }
 
 Result<PutReceipt> Store::modify(std::string_view key, const Modifier& function,
                                  const ModifyOptions& options) {
-  return read_and_modify(*this, key, function, options);
+  return read_and_modify(AwaitedStore(*this), key, function, options).run();
 }
 
 }  // namespace ringkv

@@ -1,10 +1,11 @@
-// Store::transact is built from the store's blocking get and atomic.
-//
-// The entries of its write are first the keys that were read and then the others, each in the order of their
-// first use. A key therefore has the same index in the write and in a check of the reads.
+// The entries of a transaction's write are first the keys that were read and then the others, each in the
+// order of their first use. A key therefore has the same index in the write and in a check of the reads.
+#include "client/api/keys/transact.h"
+
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -70,52 +71,52 @@ Status merge_change(AtomicEntry& entry, AtomicEntry later) {
 // This class holds the reads and changes of one run of the function.
 class TransactionState {
  public:
-  TransactionState(Store& store, const TransactOptions& options,
+  TransactionState(const AwaitedStore& store, const TransactOptions& options,
                    std::chrono::steady_clock::time_point deadline)
       : store_(store), options_(options), deadline_(deadline) {}
 
   // The function's failure or exception is passed on only after its reads have been confirmed.
-  Status run(const std::function<Status(Transaction&)>& function) {
+  Steps<Status> run(const TransactionSteps& function) {
     Transaction transaction(*this);
     Status status;
+    std::exception_ptr thrown;
     try {
-      status = function(transaction);
+      status = co_await function(transaction);
     } catch (const std::exception&) {
-      if (Status checked = check_reads(); !checked.ok()) return checked;
-      throw;
+      thrown = std::current_exception();
     }
-    if (status.ok()) {
-      status = commit();
-      if (status.ok() || is_stale_ || says_nothing_was_written(status)) return status;
+    if (status.ok() && !thrown) {
+      status = co_await commit();
+      if (status.ok() || is_stale_ || says_nothing_was_written(status)) co_return status;
     }
-    if (status.code() == StatusCode::kUnknownOutcome) return status;
-    const Status checked = check_reads();
-    return checked.ok() ? status : checked;
+    if (status.code() == StatusCode::kUnknownOutcome) co_return status;
+    const Status checked = co_await check_reads();
+    if (checked.ok() && thrown) std::rethrow_exception(thrown);
+    co_return checked.ok() ? status : checked;
   }
+
+  const AwaitedStore& store() const { return store_; }
 
   // Returns true if run() has failed because a key had changed since it was read.
   bool is_stale() const { return is_stale_; }
 
-  Result<GetResult> get(std::string_view key, std::string_view bucket) {
+  // Other gets and changes may happen while this one waits. The first answer for a key counts.
+  Steps<Result<GetResult>> get(const AwaitedStore& store, std::string_view key, std::string_view bucket) {
     const Result<UsedKey*> found = use(key, bucket);
-    if (!found.ok()) return found.status();
+    if (!found.ok()) co_return found.status();
     UsedKey& used = **found;
-    if (used.entry.kind == Kind::kPut) return GetResult{.values = {used.entry.value}};
-    if (used.entry.kind == Kind::kDelete) return GetResult();
+    if (used.entry.kind == Kind::kPut) co_return GetResult{.values = std::vector(1, used.entry.value)};
+    if (used.entry.kind == Kind::kDelete) co_return GetResult();
     if (used.entry.kind == Kind::kUpdate)
-      return misuse_of_key(key, "a transaction can't get a key after updating it; get the key first");
-    if (used.read) return *used.read;
+      co_return misuse_of_key(key, "a transaction can't get a key after updating it; get the key first");
+    if (used.read) co_return *used.read;
 
-    const std::chrono::milliseconds left = time_until(deadline_);
-    Result<GetResult> read = left.count() > 0
-                                 ? store_.get(key, {.bucket = used.entry.options.bucket, .timeout = left})
-                                 : Result<GetResult>(timed_out());
-    if (read.ok()) {
-      used.read = *read;
-    } else {
-      keys_.pop_back();  // use() has just added the key.
-    }
-    return read;
+    const GetOptions options{.bucket = used.entry.options.bucket, .timeout = time_until(deadline_)};
+    if (options.timeout.count() <= 0) co_return timed_out();
+    const Result<GetResult> read = co_await store.get(key, options);
+    if (!read.ok()) co_return read.status();
+    if (!used.read) used.read = *read;
+    co_return *used.read;
   }
 
   void add(AtomicEntry change) {
@@ -145,52 +146,56 @@ class TransactionState {
     return &keys_.back();
   }
 
-  Status commit() {
-    if (!mistake_.ok()) return mistake_;
+  Steps<Status> commit() {
+    if (!mistake_.ok()) co_return mistake_;
     std::vector<AtomicEntry> entries;
     for (const UsedKey& used : keys_) {
       if (!used.read) continue;
       const uint64_t seen = used.read->revision;
       const uint64_t wanted = used.entry.options.if_revision.value_or(seen);
       if (wanted != seen)
-        return of_entry(entries.size(), condition_failed(cat("key ", display_key(used.entry.key),
-                                                             " has revision ", seen, ", not ", wanted),
-                                                         seen));
+        co_return of_entry(entries.size(), condition_failed(cat("key ", display_key(used.entry.key),
+                                                                " has revision ", seen, ", not ", wanted),
+                                                            seen));
       entries.emplace_back(used.entry).options.if_revision = seen;
     }
     const size_t reads = entries.size();
     for (const UsedKey& used : keys_) {
-      if (!used.read) entries.push_back(used.entry);
+      // A key that is neither read nor changed is one whose get has failed.
+      if (!used.read && used.entry.kind != Kind::kCheck) entries.push_back(used.entry);
     }
-    return send(entries, reads);
+    co_return co_await send(entries, reads);
   }
 
-  Status check_reads() {
+  Steps<Status> check_reads() {
     std::vector<AtomicEntry> checks;
     for (const UsedKey& used : keys_) {
       if (!used.read) continue;
       checks.push_back(AtomicEntry::check(
           used.entry.key, {.bucket = used.entry.options.bucket, .if_revision = used.read->revision}));
     }
-    return send(checks, checks.size());
+    co_return co_await send(checks, checks.size());
   }
 
   // The conditions of the first `reads` entries are revisions that the function has seen.
-  Status send(const std::vector<AtomicEntry>& entries, size_t reads) {
-    if (entries.empty()) return {};
+  Steps<Status> send(const std::vector<AtomicEntry>& entries, size_t reads) {
+    if (entries.empty()) co_return Status();
     const std::chrono::milliseconds left = time_until(deadline_);
-    if (left.count() <= 0) return timed_out();
+    if (left.count() <= 0) co_return timed_out();
     const bool only_checks = std::all_of(entries.begin(), entries.end(),
                                          [](const AtomicEntry& entry) { return entry.kind == Kind::kCheck; });
-    const auto write = [&](const std::string& operation_id, std::chrono::milliseconds timeout) {
-      Status tried = store_.atomic(entries, {.operation_id = operation_id, .timeout = timeout}).status();
-      if (!only_checks || tried.code() != StatusCode::kUnknownOutcome) return tried;
-      return unavailable("the check of the transaction's reads got no answer; nothing was written");
+    const WriteTry write = [&](const std::string& operation_id,
+                               std::chrono::milliseconds timeout) -> Steps<Status> {
+      const AtomicOptions options{.operation_id = operation_id, .timeout = timeout};
+      const Result<AtomicResult> tried = co_await store_.atomic(entries, options);
+      if (!only_checks || tried.status().code() != StatusCode::kUnknownOutcome) co_return tried.status();
+      co_return unavailable("the check of the transaction's reads got no answer; nothing was written")
+          .with_reason(tried.status().reason());
     };
-    Status status = write_until_settled("the transaction", left, write);
+    const Status status = co_await write_until_settled(store_.waiter(), "the transaction", left, write);
     is_stale_ = status.code() == StatusCode::kConditionFailed &&
                 status.reason() != StatusReason::kOutOfBounds && status.index().value_or(reads) < reads;
-    return status;
+    co_return status;
   }
 
   Status timed_out() const {
@@ -198,17 +203,22 @@ class TransactionState {
                            "; nothing was written"));
   }
 
-  Store& store_;
+  const AwaitedStore& store_;
   const TransactOptions& options_;
   const std::chrono::steady_clock::time_point deadline_;
 
-  std::vector<UsedKey> keys_;
-  Status mistake_;  // The first change that is refused sets this.
+  std::list<UsedKey> keys_;  // A get that waits refers to its element.
+  Status mistake_;           // The first change that is refused sets this.
   bool is_stale_ = false;
 };
 
 Result<GetResult> Transaction::get(std::string_view key, std::string_view bucket) {
-  return state_.get(key, bucket);
+  return state_.get(AwaitedStore(state_.store().store()), key, bucket).run();
+}
+
+Steps<Result<GetResult>> get_in_transaction(const AwaitedStore& store, TransactionState& state,
+                                            std::string_view key, std::string_view bucket) {
+  return state.get(store, key, bucket);
 }
 
 void Transaction::put(std::string_view key, std::string_view value, const EntryOptions& options) {
@@ -224,22 +234,31 @@ void Transaction::update(std::string_view key, const std::vector<Operation>& ope
   state_.add(AtomicEntry::update(std::string(key), operations, options));
 }
 
-Status Store::transact(const std::function<Status(Transaction&)>& function, const TransactOptions& options) {
-  if (!function) return invalid_argument("transact needs a function, and this one is empty");
-  if (options.timeout.count() <= 0) return invalid_argument("the timeout must be longer than 0");
+Steps<Status> run_transaction(const AwaitedStore& store, const TransactionSteps& function,
+                              const TransactOptions& options) {
+  if (options.timeout.count() <= 0) co_return invalid_argument("the timeout must be longer than 0");
   const TransactOptions bounded{options.bucket,
                                 std::min<std::chrono::milliseconds>(options.timeout, std::chrono::hours(24))};
   const auto deadline = std::chrono::steady_clock::now() + bounded.timeout;
   for (uint32_t attempts = 1;; ++attempts) {
     const Duration left_before = time_until(deadline);
-    TransactionState state(*this, bounded, deadline);
-    Status status = state.run(function);
-    if (!state.is_stale()) return status;
+    TransactionState state(store, bounded, deadline);
+    const Status status = co_await state.run(function);
+    if (!state.is_stale()) co_return status;
     const Duration left = time_until(deadline);
-    status = pause_after_conflict(
-        status, {.number = attempts, .took = left_before - left, .left = left, .timeout = bounded.timeout});
-    if (!status.ok()) return status;
+    const LostAttempt lost{
+        .number = attempts, .took = left_before - left, .left = left, .timeout = bounded.timeout};
+    const Status ended = co_await pause_after_conflict(store.waiter(), status, lost);
+    if (!ended.ok()) co_return ended;
   }
+}
+
+Status Store::transact(const std::function<Status(Transaction&)>& function, const TransactOptions& options) {
+  if (!function) return invalid_argument("transact needs a function, and this one is empty");
+  const auto steps = [&function](Transaction& transaction) -> Steps<Status> {
+    co_return function(transaction);
+  };
+  return run_transaction(AwaitedStore(*this), steps, options).run();
 }
 
 }  // namespace ringkv

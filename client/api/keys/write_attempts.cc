@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <random>
-#include <thread>
 
 #include "base/environment/random.h"
+#include "base/requests/wait_rules.h"
 #include "base/text.h"
 #include "client/api/calls/client_wording.h"
+#include "util/request_retry.h"
 
 namespace ringkv {
 namespace {
@@ -47,40 +48,42 @@ std::chrono::milliseconds time_until(std::chrono::steady_clock::time_point deadl
   return std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
 }
 
-Status write_until_settled(std::string_view subject, std::chrono::milliseconds timeout,
-                           const WriteTry& write) {
+Steps<Status> write_until_settled(Waiter& waiter, std::string_view subject, std::chrono::milliseconds timeout,
+                                  const WriteTry& write) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
   std::chrono::steady_clock::time_point middle_of_try;
-  const auto try_once = [&](const std::string& operation_id) {
+  std::string operation_id;
+  const auto try_once = [&] {
     const std::chrono::milliseconds allowed = time_for_try(time_until(deadline));
     middle_of_try = std::chrono::steady_clock::now() + allowed / 2;
     return write(operation_id, allowed);
   };
-  Status status = try_once({});
+  Status status = co_await try_once();
   // A try that wrote nothing after most of its time has probably timed out. The caller allows more time.
   while (says_nothing_was_written(status) && time_until(middle_of_try).count() <= 0 &&
-         time_until(deadline) > kWriteTryMin)
-    status = try_once({});
+         time_until(deadline) > kWriteTryMin && !waiter.is_cancelled())
+    status = co_await try_once();
 
-  const std::string operation_id = status.operation_id();
-  if (status.code() != StatusCode::kUnknownOutcome || operation_id.empty()) return status;
+  operation_id = status.operation_id();
+  if (status.code() != StatusCode::kUnknownOutcome || operation_id.empty()) co_return status;
 
   while ((status.code() == StatusCode::kUnknownOutcome || says_nothing_was_written(status)) &&
-         time_until(deadline) > kRepeatPause) {
-    std::this_thread::sleep_for(kRepeatPause);
-    status = try_once(operation_id);
+         !is_store_gone(status) && time_until(deadline) > kRepeatPause) {
+    const bool goes_on = co_await waiter.pause(kRepeatPause);
+    if (!goes_on) break;
+    status = co_await try_once();
   }
-  return status.ok() ? status : still_unknown(subject, status, operation_id);
+  co_return status.ok() ? status : still_unknown(subject, status, operation_id);
 }
 
-Status pause_after_conflict(const Status& conflict, const LostAttempt& lost) {
+Steps<Status> pause_after_conflict(Waiter& waiter, const Status& conflict, const LostAttempt& lost) {
   // An attempt that runs out of time would end with an unknown outcome instead of this definite one.
   if (lost.left <= std::max<Duration>(2 * lost.took, std::min(kWriteTryMin, lost.timeout / 2))) {
-    return conflict.with_message(cat(conflict.message(), "; the timeout of ", text_of(lost.timeout),
-                                     " leaves no time for attempt ", lost.number + 1));
+    co_return conflict.with_message(cat(conflict.message(), "; the timeout of ", text_of(lost.timeout),
+                                        " leaves no time for attempt ", lost.number + 1));
   }
-  std::this_thread::sleep_for(contention_pause(lost.number, lost.took, lost.left));
-  return {};
+  const bool goes_on = co_await waiter.pause(contention_pause(lost.number, lost.took, lost.left));
+  co_return goes_on ? Status() : wait_cancelled();
 }
 
 }  // namespace ringkv

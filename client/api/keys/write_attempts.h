@@ -8,6 +8,8 @@
 #include <string_view>
 
 #include "base/time.h"
+#include "client/api/calls/steps.h"
+#include "client/api/calls/waiter.h"
 #include "ringkv/status.h"
 
 namespace ringkv {
@@ -16,9 +18,10 @@ std::chrono::milliseconds time_until(std::chrono::steady_clock::time_point deadl
 
 // Repeats a write with its operation id while its outcome is unknown. After an unknown outcome, the result is
 // ok or UNKNOWN_OUTCOME. `subject` names the write in that error.
-using WriteTry = std::function<Status(const std::string& operation_id, std::chrono::milliseconds timeout)>;
-Status write_until_settled(std::string_view subject, std::chrono::milliseconds timeout,
-                           const WriteTry& write);
+using WriteTry =
+    std::function<Steps<Status>(const std::string& operation_id, std::chrono::milliseconds timeout)>;
+Steps<Status> write_until_settled(Waiter& waiter, std::string_view subject, std::chrono::milliseconds timeout,
+                                  const WriteTry& write);
 
 struct LostAttempt {
   uint32_t number = 1;
@@ -27,7 +30,7 @@ struct LostAttempt {
   std::chrono::milliseconds timeout{};  // of the whole call
 };
 
-// Sleeps for a random time and returns ok. If no time is left for another attempt, it returns `conflict`.
-Status pause_after_conflict(const Status& conflict, const LostAttempt& lost);
+// Pauses for a random time and returns ok. If no time is left for another attempt, it returns `conflict`.
+Steps<Status> pause_after_conflict(Waiter& waiter, const Status& conflict, const LostAttempt& lost);
 
 }  // namespace ringkv

@@ -6,6 +6,7 @@
 #include "base/requests/revision_context.h"
 #include "base/text.h"
 #include "ringkv/units.h"
+#include "util/request_retry.h"
 
 namespace ringkv {
 namespace {
@@ -19,7 +20,7 @@ constexpr milliseconds kLeasePauseMax{250};
 bool is_permanent(const Status& failure) {
   return failure.code() == StatusCode::kInvalidArgument || failure.code() == StatusCode::kTooLarge ||
          failure.code() == StatusCode::kForbidden || failure.code() == StatusCode::kNotFound ||
-         failure.reason() == StatusReason::kStoreClosed;
+         is_store_gone(failure);
 }
 
 }  // namespace
@@ -34,165 +35,170 @@ Status lock_wait_cancelled(const std::string& name) {
 Lease::Lease(LeaseKey& key, std::string name, LockOptions options, std::string holder_id)
     : key_(key), name_(std::move(name)), options_(std::move(options)), holder_id_(std::move(holder_id)) {}
 
-Status Lease::take(std::optional<milliseconds> wait) {
+Steps<Status> Lease::take(std::optional<milliseconds> wait) {
   const BootTime wait_end = wait ? key_.now() + *wait : BootTime::max();
   while (true) {
-    Status status = try_to_take(wait_end);
+    Status status = co_await try_to_take(wait_end);
     const bool is_interrupted = key_.is_interrupted();
     // A write without an answer may still be applied after the release has read the key.
     if (is_interrupted && !has_unknown_write_ && (revision_ || !may_own_key_))
-      return lock_wait_cancelled(name_);
-    if (status.ok() && !is_interrupted) return status;
+      co_return lock_wait_cancelled(name_);
+    if (status.ok() && !is_interrupted) co_return status;
     if (status.ok()) status = lock_wait_cancelled(name_);
     const auto overdue = key_.now() - wait_end;
     if (is_interrupted || is_permanent(status) ||
         overdue >= (may_own_key_ ? options_.timeout : milliseconds(0))) {
-      if (!may_own_key_ && !has_unknown_write_) return status;
-      return unknown_outcome(cat(lock_subject(name_), "it was not acquired, but it may be blocked for ",
-                                 duration_text(options_.lease), " (", status.message(), ")"));
+      if (!may_own_key_ && !has_unknown_write_) co_return status;
+      co_return unknown_outcome(cat(lock_subject(name_), "it was not acquired, but it may be blocked for ",
+                                    duration_text(options_.lease), " (", status.message(), ")"));
     }
-    if (status.code() != StatusCode::kConditionFailed) pause();
+    if (status.code() != StatusCode::kConditionFailed) co_await pause();
   }
 }
 
-Status Lease::try_to_take(BootTime wait_end) {
-  const Result<GetResult> state = read_when_free(wait_end);
-  if (!state.ok()) return state.status();
-  if (Status status = write(cat(holder_id_, " ", options_.owner), state->revision); !status.ok()) {
-    if (status.code() != StatusCode::kConditionFailed) return status;
-    return status.with_message(lock_subject(name_) + "another holder has just taken it");
+Steps<Status> Lease::try_to_take(BootTime wait_end) {
+  const Result<GetResult> state = co_await read_when_free(wait_end);
+  if (!state.ok()) co_return state.status();
+  const std::string value = cat(holder_id_, " ", options_.owner);
+  const Status status = co_await write(value, state->revision);
+  if (!status.ok()) {
+    if (status.code() != StatusCode::kConditionFailed) co_return status;
+    co_return status.with_message(lock_subject(name_) + "another holder has just taken it");
   }
   // A holder that was paused must not begin with a lease that is nearly over.
   if (key_.now() - written_at_ > options_.lease / 2)
-    return unavailable(lock_subject(name_) + "the answer to its write came after half of the lease");
+    co_return unavailable(lock_subject(name_) + "the answer to its write came after half of the lease");
   token_ = revision_.value_or(0);
-  return {};
+  co_return Status();
 }
 
 // Returns a state in which the key is absent or this holder's.
-Result<GetResult> Lease::read_when_free(BootTime wait_end) {
-  Result<GetResult> state = read();
+Steps<Result<GetResult>> Lease::read_when_free(BootTime wait_end) {
+  Result<GetResult> state = co_await read();
   if (state.status().reason() == StatusReason::kNoSuchBucket) {
-    return state.status().with_message(
+    co_return state.status().with_message(
         cat(lock_subject(name_), "there is no bucket ", display_key(options_.bucket),
             "; create it with `kvctl bucket create ", escaped(options_.bucket), " --conflict consistent`"));
   }
-  if (!state.ok()) return state;
-  if (!revision_in(state->context.bytes())) return not_consistent();
+  if (!state.ok()) co_return state;
+  if (!revision_in(state->context.bytes())) co_return not_consistent();
 
   WatchOptions watch{.bucket = options_.bucket, .timeout = request_timeout()};
   while (state->found() && !is_mine(*state)) {
     may_own_key_ = false;
     if (state->expires_at_ms == 0) {
-      return invalid_argument(lock_subject(name_) +
-                              "its key never expires, so it is not a lock; delete the key, or give the lock "
-                              "another name or bucket");
+      co_return invalid_argument(
+          lock_subject(name_) +
+          "its key never expires, so it is not a lock; delete the key, or give the lock "
+          "another name or bucket");
     }
     const auto left = wait_end - key_.now();
     if (left.count() <= 0) {
-      return condition_failed(cat(lock_subject(name_), "it is held by ",
-                                  escaped(state->values[0].substr(0, 2 * kLockOwnerBytesMax))),
-                              state->revision);
+      co_return condition_failed(cat(lock_subject(name_), "it is held by ",
+                                     escaped(state->values[0].substr(0, 2 * kLockOwnerBytesMax))),
+                                 state->revision);
     }
     watch.wait = std::chrono::ceil<milliseconds>(std::min<BootClock::duration>(left, kWaitDefault));
-    Result<WatchResult> seen = key_.watch(watch);
-    if (!seen.ok()) return seen.status();
+    Result<WatchResult> seen = co_await key_.watch(watch);
+    if (!seen.ok()) co_return seen.status();
     watch.after = std::move(seen->after);
     state = std::move(seen->state);
   }
-  return state;
+  co_return state;
 }
 
-Status Lease::renew() {
-  key_.sleep_until(written_at_ + options_.lease / 4);
+Steps<Status> Lease::renew() {
+  co_await key_.sleep_until(written_at_ + options_.lease / 4);
   const BootTime deadline = held_until();
   std::string cause = "this process was paused or too slow";
   while (key_.now() < deadline && !key_.is_interrupted()) {
-    Status status = try_to_renew();
-    if (status.ok() && key_.now() < deadline) return status;
+    Status status = co_await try_to_renew();
+    if (status.ok() && key_.now() < deadline) co_return status;
     if (status.ok()) break;
-    if (!may_own_key_) return status;
+    if (!may_own_key_) co_return status;
     if (is_permanent(status))
-      return condition_failed(cat(lock_subject(name_), "the lease can't be renewed: ", status.to_string()),
-                              0);
+      co_return condition_failed(cat(lock_subject(name_), "the lease can't be renewed: ", status.to_string()),
+                                 0);
     // A write's message would advise the user to repeat it.
     cause =
         status.code() == StatusCode::kUnknownOutcome ? "no majority confirmed the write" : status.message();
-    if (status.code() != StatusCode::kConditionFailed) pause();
+    if (status.code() != StatusCode::kConditionFailed) co_await pause();
   }
-  return condition_failed(cat(lock_subject(name_), "the lease of ", duration_text(options_.lease),
-                              " was not renewed in time (", cause, ")"),
-                          0);
+  co_return condition_failed(cat(lock_subject(name_), "the lease of ", duration_text(options_.lease),
+                                 " was not renewed in time (", cause, ")"),
+                             0);
 }
 
-Status Lease::try_to_renew() {
+Steps<Status> Lease::try_to_renew() {
   const std::string renewed = cat(holder_id_, " token=", token_, " ", options_.owner);
-  if (revision_) return write(renewed, *revision_);
+  if (revision_) co_return co_await write(renewed, *revision_);
 
-  const Result<GetResult> state = read();
-  if (!state.ok()) return state.status();
+  const Result<GetResult> state = co_await read();
+  if (!state.ok()) co_return state.status();
   // The id alone is no proof. A delayed try of the acquisition may have been applied after another holder's
   // turn.
   if (state->found() && (state->revision == token_ || state->values[0] == renewed))
-    return write(renewed, state->revision);
+    co_return co_await write(renewed, state->revision);
   may_own_key_ = false;
-  return condition_failed(lock_subject(name_) + (state->found() ? "another holder has it now"
-                                                                : "its key has expired or was deleted"),
-                          state->revision);
+  co_return condition_failed(lock_subject(name_) + (state->found() ? "another holder has it now"
+                                                                   : "its key has expired or was deleted"),
+                             state->revision);
 }
 
-Status Lease::give_back(milliseconds patience) {
+Steps<Status> Lease::give_back(milliseconds patience) {
   const BootTime deadline = key_.now() + patience;
   while (may_own_key_) {
-    const Status status = try_to_give_back();
+    const Status status = co_await try_to_give_back();
     // A false condition is an answer, and usually means that an interrupted renewal was applied.
     if (status.ok() ||
         (status.code() == StatusCode::kConditionFailed && key_.now() < deadline + options_.timeout))
       continue;
     if (is_permanent(status) || key_.now() >= deadline) {
-      return unknown_outcome(cat(lock_subject(name_), "its release was not confirmed (",
-                                 name_of(status.code()), "), so it may be blocked for ",
-                                 duration_text(options_.lease)));
+      co_return unknown_outcome(cat(lock_subject(name_), "its release was not confirmed (",
+                                    name_of(status.code()), "), so it may be blocked for ",
+                                    duration_text(options_.lease)));
     }
-    pause();
+    co_await pause();
   }
-  return {};
+  co_return Status();
 }
 
-Status Lease::try_to_give_back() {
+Steps<Status> Lease::try_to_give_back() {
   std::optional<uint64_t> revision = std::exchange(revision_, std::nullopt);
   if (!revision) {
-    const Result<GetResult> state = read();
-    if (!state.ok()) return state.status();
+    const Result<GetResult> state = co_await read();
+    if (!state.ok()) co_return state.status();
     may_own_key_ = is_mine(*state);
-    if (!may_own_key_) return {};
+    if (!may_own_key_) co_return Status();
     revision = state->revision;
   }
-  const Result<PutReceipt> receipt =
-      key_.remove({.bucket = options_.bucket, .timeout = request_timeout(), .if_revision = revision});
+  const PutOptions options{.bucket = options_.bucket, .timeout = request_timeout(), .if_revision = revision};
+  const Result<PutReceipt> receipt = co_await key_.remove(options);
   if (receipt.ok()) may_own_key_ = false;
-  return receipt.status();
+  co_return receipt.status();
 }
 
-Result<GetResult> Lease::read() {
-  return key_.get({.bucket = options_.bucket, .timeout = request_timeout()});
+Steps<Result<GetResult>> Lease::read() {
+  const GetOptions options{.bucket = options_.bucket, .timeout = request_timeout()};
+  co_return co_await key_.get(options);
 }
 
-Status Lease::write(const std::string& value, uint64_t if_revision) {
+Steps<Status> Lease::write(const std::string& value, uint64_t if_revision) {
   const BootTime sent_at = key_.now();
-  const Result<PutReceipt> receipt = key_.put(value, {.bucket = options_.bucket,
-                                                      .ttl = options_.lease,
-                                                      .timeout = request_timeout(),
-                                                      .if_revision = if_revision});
+  const PutOptions options{.bucket = options_.bucket,
+                           .ttl = options_.lease,
+                           .timeout = request_timeout(),
+                           .if_revision = if_revision};
+  const Result<PutReceipt> receipt = co_await key_.put(value, options);
   revision_.reset();
   if (receipt.ok() || receipt.status().code() == StatusCode::kUnknownOutcome) may_own_key_ = true;
   if (receipt.status().code() == StatusCode::kUnknownOutcome) has_unknown_write_ = true;
-  if (!receipt.ok()) return receipt.status();
+  if (!receipt.ok()) co_return receipt.status();
   if (receipt->revision == 0)
-    return unknown_outcome(lock_subject(name_) + "the write's receipt has no revision");
+    co_return unknown_outcome(lock_subject(name_) + "the write's receipt has no revision");
   revision_ = receipt->revision;
   written_at_ = sent_at;
-  return {};
+  co_return Status();
 }
 
 bool Lease::is_mine(const GetResult& state) const {
@@ -214,6 +220,8 @@ milliseconds Lease::request_timeout() const {
   return std::min(options_.timeout, std::max(share, kLeaseRequestTimeoutMin));
 }
 
-void Lease::pause() { key_.sleep_until(key_.now() + std::min(options_.lease / 40, kLeasePauseMax)); }
+Steps<bool> Lease::pause() {
+  return key_.sleep_until(key_.now() + std::min(options_.lease / 40, kLeasePauseMax));
+}
 
 }  // namespace ringkv

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "client/api/calls/steps.h"
 #include "ringkv/lock.h"
 #include "ringkv/status.h"
 #include "ringkv/store.h"
@@ -19,18 +20,19 @@
 
 namespace ringkv {
 
-// The blocking calls on a lock's key.
+// The calls on a lock's key.
 class LeaseKey {
  public:
   virtual ~LeaseKey() = default;
 
-  virtual Result<GetResult> get(const GetOptions& options) = 0;
-  virtual Result<WatchResult> watch(const WatchOptions& options) = 0;
-  virtual Result<PutReceipt> put(const std::string& value, const PutOptions& options) = 0;
-  virtual Result<PutReceipt> remove(const PutOptions& options) = 0;
+  virtual Steps<Result<GetResult>> get(const GetOptions& options) = 0;
+  virtual Steps<Result<WatchResult>> watch(const WatchOptions& options) = 0;
+  virtual Steps<Result<PutReceipt>> put(const std::string& value, const PutOptions& options) = 0;
+  virtual Steps<Result<PutReceipt>> remove(const PutOptions& options) = 0;
 
   virtual BootTime now() const = 0;
-  virtual void sleep_until(BootTime time) = 0;
+  // Returns true if it was interrupted.
+  virtual Steps<bool> sleep_until(BootTime time) = 0;
   // While this is true, the step under way must end. The calls above may then return early.
   virtual bool is_interrupted() const = 0;
 };
@@ -45,28 +47,28 @@ class Lease {
   Lease(LeaseKey& key, std::string name, LockOptions options, std::string holder_id);
 
   // Has the results of Lock::acquire.
-  Status take(std::optional<std::chrono::milliseconds> wait);
+  Steps<Status> take(std::optional<std::chrono::milliseconds> wait);
   // Sleeps until a renewal is due, and tries it until it succeeds. An error says why the lease has ended.
-  Status renew();
+  Steps<Status> renew();
   // Deletes the key if it is this holder's, and tries that for `patience`.
-  Status give_back(std::chrono::milliseconds patience);
+  Steps<Status> give_back(std::chrono::milliseconds patience);
 
   uint64_t token() const { return token_; }
   // The last quarter of the lease is the margin for the nodes' clocks and for the holder's reaction.
   BootTime held_until() const { return written_at_ + options_.lease * 3 / 4; }
 
  private:
-  Status try_to_take(BootTime wait_end);
-  Result<GetResult> read_when_free(BootTime wait_end);
-  Status try_to_renew();
-  Status try_to_give_back();
+  Steps<Status> try_to_take(BootTime wait_end);
+  Steps<Result<GetResult>> read_when_free(BootTime wait_end);
+  Steps<Status> try_to_renew();
+  Steps<Status> try_to_give_back();
 
-  Result<GetResult> read();
-  Status write(const std::string& value, uint64_t if_revision);
+  Steps<Result<GetResult>> read();
+  Steps<Status> write(const std::string& value, uint64_t if_revision);
   bool is_mine(const GetResult& state) const;
   Status not_consistent() const;
   std::chrono::milliseconds request_timeout() const;
-  void pause();
+  Steps<bool> pause();
 
   LeaseKey& key_;
   const std::string name_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/api/lock/lease.h"
+#include "client/api/lock/lock_steps.h"
 #include "client/api/lock/lock_thread.h"
 
 namespace ringkv {
@@ -25,12 +27,12 @@ Status Lock::release() { return thread_->is_inherited() ? Status() : thread_->re
 
 uint64_t Lock::token() const {
   if (thread_->is_inherited()) return 0;
-  return thread_->state().read([](const LockFacts& facts) { return facts.token; });
+  return thread_->state()->read([](const LockFacts& facts) { return facts.token; });
 }
 
 std::chrono::milliseconds Lock::remaining() const {
   if (thread_->is_inherited()) return {};
-  return thread_->state().read([](const LockFacts& facts) {
+  return thread_->state()->read([](const LockFacts& facts) {
     const BootTime now = BootClock::now();
     return std::chrono::ceil<std::chrono::milliseconds>(facts.is_held() ? facts.held_until.value_or(now) - now
                                                                         : BootClock::duration());
@@ -38,23 +40,16 @@ std::chrono::milliseconds Lock::remaining() const {
 }
 
 Status Lock::check() const {
-  const auto not_held = [this](const char* why) {
-    return condition_failed(lock_subject(thread_->name()) + why, 0);
-  };
-  if (thread_->is_inherited()) return not_held("it was made before a fork, and belongs to the parent");
-  return thread_->state().read([&](const LockFacts& facts) {
-    if (facts.is_held()) return Status();
-    if (facts.loss) return *facts.loss;
-    if (!facts.held_until) return not_held("it has not been acquired");
-    return not_held(facts.is_release_wanted ? "it has been released" : "the lease was not renewed in time");
-  });
+  if (!thread_->is_inherited()) return check_is_held(*thread_->state());
+  return condition_failed(
+      lock_subject(thread_->state()->name()) + "it was made before a fork, and belongs to the parent", 0);
 }
 
 bool Lock::wait_lost(std::optional<std::chrono::milliseconds> wait) const {
   if (thread_->is_inherited()) return true;
   const BootTime end = wait ? BootClock::now() + std::clamp(*wait, std::chrono::milliseconds(0), kLockWaitMax)
                             : BootTime::max();
-  return thread_->state().wait_until(end, [](const LockFacts& facts) { return !facts.is_held(); });
+  return !lock_loss(*std::make_shared<Waiter>(), thread_->state(), end).run().ok();
 }
 
 }  // namespace ringkv

@@ -1,4 +1,4 @@
-// A lock's key in a Store. It uses the calls with callbacks, so that no request can keep the lock's thread
+// A lock's key in a Store. It uses the calls with callbacks, so that no request can keep the lock's steps
 // from noticing a release or the end of the lease. A release waits only for the write that takes the lock.
 #pragma once
 
@@ -15,25 +15,26 @@ namespace ringkv {
 
 class StoredLeaseKey final : public LeaseKey {
  public:
-  StoredLeaseKey(Store& store, std::string name, std::shared_ptr<LockState> state)
-      : store_(store), name_(std::move(name)), state_(std::move(state)) {}
+  StoredLeaseKey(Waiter& waiter, std::shared_ptr<LockState> state)
+      : waiter_(waiter), state_(std::move(state)) {}
 
-  Result<GetResult> get(const GetOptions& options) override;
-  Result<WatchResult> watch(const WatchOptions& options) override;
-  Result<PutReceipt> put(const std::string& value, const PutOptions& options) override;
-  Result<PutReceipt> remove(const PutOptions& options) override;
+  Steps<Result<GetResult>> get(const GetOptions& options) override;
+  Steps<Result<WatchResult>> watch(const WatchOptions& options) override;
+  Steps<Result<PutReceipt>> put(const std::string& value, const PutOptions& options) override;
+  Steps<Result<PutReceipt>> remove(const PutOptions& options) override;
 
   BootTime now() const override { return BootClock::now(); }
-  void sleep_until(BootTime time) override;
+  Steps<bool> sleep_until(BootTime time) override;
   bool is_interrupted() const override;
 
  private:
   template <class T, class Start>
-  Result<T> await(std::chrono::milliseconds timeout, const Start& start, bool is_interruptible = true);
+  Steps<Result<T>> await(std::chrono::milliseconds timeout, Start start, bool is_interruptible = true);
 
-  Store& store_;
-  const std::string name_;
+  Waiter& waiter_;
   const std::shared_ptr<LockState> state_;  // The callback of an abandoned request may outlive the lock.
+  Store& store_ = state_->store();
+  const std::string& name_ = state_->name();
 };
 
 }  // namespace ringkv

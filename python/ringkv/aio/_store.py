@@ -153,20 +153,23 @@ class Store(Requests, Addresses):
     async def wait_until_hints_drained(self, *, members: int | None = None, timeout: Duration | None = None) -> None:
         await self._wait(lib.ringkv_wait_until_hints_drained, members=members, timeout=timeout)
 
+    async def leave(self, *, timeout: Duration = 600) -> None:
+        await self._wait(lib.ringkv_leave, timeout=timeout)
+
     async def create_backup(self, directory: Path, *, bucket: str | None = None, full: bool = False,
                             strict: bool = False, moment: Moment = "prefer", keep: int | None = None,
-                            bytes_per_second: int | None = None) -> Backup:
+                            bytes_per_second: int | None = None, exclude_buckets: Iterable[str] = ()) -> Backup:
         options = options_of("backup_options", bucket=bucket, full=full, strict=strict, moment=moment, keep=keep,
                              bytes_per_second=bytes_per_second)
-        return await self._long_call(_backups.create_backup, options, directory)
+        return await self._long_call(_backups.create_backup, _backups.excluding(exclude_buckets, options), directory)
 
     async def restore_backup(self, directory: Path, *, id: str | None = None, mode: RestoreMode = "empty",
                              bucket: str | None = None, into: str | None = None, prefix: Key | None = None,
                              shift_expiry: bool = False, dry_run: bool = False,
-                             bytes_per_second: int | None = None) -> Restore:
+                             bytes_per_second: int | None = None, exclude_buckets: Iterable[str] = ()) -> Restore:
         options = options_of("restore_options", id=id, mode=mode, bucket=bucket, into=into, prefix=prefix,
                              shift_expiry=shift_expiry, dry_run=dry_run, bytes_per_second=bytes_per_second)
-        return await self._long_call(_backups.restore_backup, options, directory)
+        return await self._long_call(_backups.restore_backup, _backups.excluding(exclude_buckets, options), directory)
 
     async def _long_call(self, function: Callable[[Handle, Handle, Path], T], options: Handle, directory: Path) -> T:
         try:

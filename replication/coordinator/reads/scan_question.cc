@@ -46,6 +46,19 @@ Status check_export(const ClientScan& scan, const ExportRange& range, std::strin
   return {};
 }
 
+// A bound is a whole key. One outside the group would select all keys or none, whatever its writer has meant.
+Status check_bounds_in_group(const ClientScan& scan, const BucketDescription& bucket) {
+  const std::string group = std::string(group_of_key(scan.prefix, bucket.separator)) + *bucket.separator;
+  const auto check = [&group](std::string_view name, const std::string& bound) {
+    if (bound.empty() || bound.starts_with(group)) return Status();
+    return invalid_argument(cat("the scan's bound `", name, "` is ", display_key(bound),
+                                ", which lies outside its group; a bound is a whole key, so it begins with ",
+                                display_key(group)));
+  };
+  if (Status status = check("from", scan.from); !status.ok()) return status;
+  return scan.until == position_behind_prefix(group) ? Status() : check("until", scan.until);
+}
+
 // An empty position is no bound.
 void narrow(ScanBounds& bounds, const std::string& lower, const std::string& upper) {
   if (lower > bounds.lower) bounds.lower = lower;
@@ -129,6 +142,7 @@ Result<ScanRequest::Question> scan_question(const ClientScan& scan, const RingVi
   if (status.ok() && scan.exported) status = check_export(scan, *scan.exported, *after);
   if (status.ok() && scan.has_range_options())
     status = check_reads_one_group(*bucket, scan.prefix, "from, until or reverse");
+  if (status.ok() && scan.has_range_options()) status = check_bounds_in_group(scan, *bucket);
   if (!status.ok()) return status;
   const Result<RequestScope> scope = scope_of(view, *bucket, scan.scope);
   if (!scope.ok()) return scope.status();

@@ -101,6 +101,7 @@ inline std::vector<ClientRequest> sample_requests() {
       {ClientPauseTasks{false}, timeout},
       {ClientPartitionSizes{"n1"}, timeout},
       {ClientPlanShow{}, timeout},
+      {ClientLeave{}, timeout},
       {ClientPlan{{PlanJoin{"n4"}, PlanLeave{"n3"}, PlanReplace{"n2", "n5", true}, PlanWeight{"n1", 0.5},
                    PlanRack{"n1", "b"}, PlanReplicas{5}, PlanMove{4095, "n1"}}},
        timeout},

@@ -19,6 +19,18 @@ std::string backup_id_of(const std::string& typed) {
   return typed.size() > 1 && typed.ends_with('/') ? typed.substr(0, typed.size() - 1) : typed;
 }
 
+void add_excluded_buckets(CLI::App& verb, std::vector<std::string>& buckets) {
+  verb.add_option_function<std::vector<std::string>>(
+          "--exclude-bucket",
+          [&buckets](const std::vector<std::string>& typed) {
+            for (const std::string& name : typed) buckets.push_back(as_typed(name));
+          },
+          "Leave this bucket out; repeat the flag for several")
+      ->allow_extra_args(false)
+      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
+      ->type_name("NAME");
+}
+
 CLI::Option* add_backup_rate(CLI::App& verb, uint64_t& bytes_per_second, const std::string& help) {
   const auto read = [&bytes_per_second](const std::string& text) {
     const Result<uint64_t> rate = parse_rate(text);

@@ -15,7 +15,9 @@ namespace {
 
 class ModifyTurnTest : public testing::Test {
  protected:
-  ModifyTurnTest() { held_.emplace(store_, "", "k").await(Duration()); }
+  ModifyTurnTest() {
+    EXPECT_TRUE(held_.emplace(store_, "", "k").await(*std::make_shared<Waiter>(), Duration()).run());
+  }
 
   bool modify(const std::string& key, std::chrono::milliseconds timeout) {
     const auto function = [](const std::vector<std::string>& /*values*/) { return std::string("v"); };
@@ -42,7 +44,7 @@ TEST_F(ModifyTurnTest, AnotherKeyDoesNotWait) { EXPECT_TRUE(modify("other", std:
 TEST_F(ModifyTurnTest, AWaitEndsWithItsPatience) {
   ModifyTurn second(store_, "", "k");
 
-  second.await(std::chrono::milliseconds(1));
+  EXPECT_FALSE(second.await(*std::make_shared<Waiter>(), std::chrono::milliseconds(1)).run());
   held_.reset();
 
   EXPECT_TRUE(second.is_contended());

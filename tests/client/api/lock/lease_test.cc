@@ -25,39 +25,45 @@ class FakeLeaseKey final : public LeaseKey {
     revision = value.empty() ? 0 : ++last_revision;
   }
 
-  Result<GetResult> get(const GetOptions&) override {
-    if (!failure.ok()) return failure;
+  Steps<Result<GetResult>> get(const GetOptions&) override {
+    if (!failure.ok()) co_return failure;
     GetResult state{.context = Context(is_consistent ? encode_revision_context(revision, {}) : ""),
                     .revision = revision};
-    if (!value.empty()) state.values = {value};
+    if (!value.empty()) state.values.push_back(value);
     if (!value.empty() && expires) state.expires_at_ms = 1;
-    return state;
+    co_return state;
   }
 
-  Result<WatchResult> watch(const WatchOptions& options) override {
+  Steps<Result<WatchResult>> watch(const WatchOptions& options) override {
     if (!options.after.empty()) {
       time += options.wait;
       during_watch();
     }
-    return WatchResult{.changed = true, .state = *get({}), .after = "cursor"};
+    co_return WatchResult{.changed = true, .state = *get({}).run(), .after = "cursor"};
   }
 
-  Result<PutReceipt> put(const std::string& written, const PutOptions& options) override {
-    if (!failure.ok()) return failure;
+  Steps<Result<PutReceipt>> put(const std::string& written, const PutOptions& options) override {
+    if (!failure.ok()) co_return failure;
     const Fate fate = fates.empty() ? Fate::kAnswered : fates.front();
     if (!fates.empty()) fates.pop_front();
     time += write_time;
-    if (options.if_revision != revision) return condition_failed("false", revision);
+    if (options.if_revision != revision) co_return condition_failed("false", revision);
     if (fate != Fate::kDroppedAndUnknown) store(written);
     after_write();
-    if (fate != Fate::kAnswered) return unknown_outcome("no answer");
-    return PutReceipt{.revision = revision};
+    if (fate != Fate::kAnswered) co_return unknown_outcome("no answer");
+    co_return PutReceipt{.revision = revision};
   }
 
-  Result<PutReceipt> remove(const PutOptions& options) override { return put("", options); }
+  Steps<Result<PutReceipt>> remove(const PutOptions& options) override {
+    const std::string none;
+    co_return co_await put(none, options);
+  }
 
   BootTime now() const override { return time; }
-  void sleep_until(BootTime end) override { time = std::max(time, end); }
+  Steps<bool> sleep_until(BootTime end) override {
+    time = std::max(time, end);
+    co_return is_released;
+  }
   bool is_interrupted() const override { return is_released; }
 
   std::string value;
@@ -85,11 +91,11 @@ class LeaseSteps : public testing::Test {
 TEST_F(LeaseSteps, CountsTheLeaseFromTheSendingOfTheWrite) {
   key_.write_time = 1s;
 
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   EXPECT_EQ(lease_.token(), 101U);
   EXPECT_EQ(lease_.held_until(), BootTime(6s));
 
-  ASSERT_TRUE(lease_.renew().ok());
+  ASSERT_TRUE(lease_.renew().run().ok());
   EXPECT_EQ(lease_.held_until(), BootTime(2s + 6s));
   EXPECT_EQ(lease_.token(), 101U);
   EXPECT_EQ(key_.value, "ID token=101 ada");
@@ -98,7 +104,7 @@ TEST_F(LeaseSteps, CountsTheLeaseFromTheSendingOfTheWrite) {
 TEST_F(LeaseSteps, NamesTheHolderWhenTheWaitEnds) {
   key_.store("OTHER bob");
 
-  const Status status = lease_.take(45s);
+  const Status status = lease_.take(45s).run();
 
   EXPECT_EQ(status, condition_failed("lock 'job': it is held by OTHER bob", 0));
   EXPECT_EQ(key_.time, BootTime(45s));
@@ -108,7 +114,7 @@ TEST_F(LeaseSteps, StopsWaitingWhenTheKeyHasNoExpiry) {
   key_.store("OTHER bob");
   key_.during_watch = [this] { key_.expires = false; };
 
-  EXPECT_EQ(lease_.take(1h).code(), StatusCode::kInvalidArgument);
+  EXPECT_EQ(lease_.take(1h).run().code(), StatusCode::kInvalidArgument);
   EXPECT_EQ(key_.time, BootTime(kWaitDefault));
   EXPECT_EQ(key_.value, "OTHER bob");
 }
@@ -117,14 +123,14 @@ TEST_F(LeaseSteps, TakesTheKeyWhenAWatchShowsItFree) {
   key_.store("OTHER bob");
   key_.during_watch = [this] { key_.store(""); };
 
-  ASSERT_TRUE(lease_.take(std::nullopt).ok());
+  ASSERT_TRUE(lease_.take(std::nullopt).run().ok());
   EXPECT_EQ(lease_.token(), 102U);
 }
 
 TEST_F(LeaseSteps, SettlesAnUnknownAcquisitionByWritingAgain) {
   key_.fates = {Fate::kDroppedAndUnknown, Fate::kAppliedButUnknown};
 
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   EXPECT_EQ(lease_.token(), 102U);
   EXPECT_EQ(key_.revision, 102U);
 }
@@ -133,7 +139,7 @@ TEST_F(LeaseSteps, AnUnknownAcquisitionThatAnotherHolderWonStaysUnknown) {
   key_.fates = {Fate::kDroppedAndUnknown};
   key_.after_write = [this] { key_.store("OTHER bob"); };
 
-  EXPECT_EQ(lease_.take(0ms).code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(lease_.take(0ms).run().code(), StatusCode::kUnknownOutcome);
   EXPECT_EQ(lease_.token(), 0U);
 }
 
@@ -141,7 +147,7 @@ TEST_F(LeaseSteps, AnAcquisitionThatCannotBeSettledStaysUnknown) {
   key_.fates = {Fate::kAppliedButUnknown};
   key_.after_write = [this] { key_.failure = unavailable("no majority"); };
 
-  EXPECT_EQ(lease_.take(0ms).code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(lease_.take(0ms).run().code(), StatusCode::kUnknownOutcome);
   EXPECT_EQ(lease_.token(), 0U);
 }
 
@@ -149,14 +155,14 @@ TEST_F(LeaseSteps, ACancelledAcquisitionWhoseWriteMayStillComeIsUnknown) {
   key_.fates = {Fate::kDroppedAndUnknown};
   key_.after_write = [this] { key_.is_released = true; };
 
-  EXPECT_EQ(lease_.take(std::nullopt).code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(lease_.take(std::nullopt).run().code(), StatusCode::kUnknownOutcome);
 }
 
 TEST_F(LeaseSteps, DoesNotBeginWithALateAnswer) {
   key_.write_time = 7s;
   key_.after_write = [this] { key_.write_time = 0s; };
 
-  ASSERT_TRUE(lease_.take(1min).ok());
+  ASSERT_TRUE(lease_.take(1min).run().ok());
   EXPECT_EQ(lease_.token(), 102U);
   EXPECT_EQ(lease_.held_until(), key_.time + 6s);
 }
@@ -164,7 +170,7 @@ TEST_F(LeaseSteps, DoesNotBeginWithALateAnswer) {
 TEST_F(LeaseSteps, RefusesABucketThatIsNotConsistentWithoutWriting) {
   key_.is_consistent = false;
 
-  const Status status = lease_.take(std::nullopt);
+  const Status status = lease_.take(std::nullopt).run();
 
   EXPECT_EQ(status.code(), StatusCode::kInvalidArgument);
   EXPECT_NE(status.message().find("--conflict consistent"), std::string::npos);
@@ -172,60 +178,60 @@ TEST_F(LeaseSteps, RefusesABucketThatIsNotConsistentWithoutWriting) {
 }
 
 TEST_F(LeaseSteps, SettlesUnknownRenewalsAndKeepsItsToken) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.fates = {Fate::kDroppedAndUnknown, Fate::kAppliedButUnknown};
 
-  ASSERT_TRUE(lease_.renew().ok());
+  ASSERT_TRUE(lease_.renew().run().ok());
   EXPECT_EQ(key_.revision, 103U);
   EXPECT_EQ(lease_.token(), 101U);
 }
 
 TEST_F(LeaseSteps, UnknownRenewalsDoNotExtendTheLease) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.fates.assign(1000, Fate::kAppliedButUnknown);
 
-  EXPECT_EQ(lease_.renew().code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(lease_.renew().run().code(), StatusCode::kConditionFailed);
   EXPECT_EQ(lease_.held_until(), BootTime(6s));
 }
 
 TEST_F(LeaseSteps, ARenewalThatIsAnsweredAfterTheDeadlineIsALoss) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.write_time = 4s;
 
-  EXPECT_EQ(lease_.renew().code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(lease_.renew().run().code(), StatusCode::kConditionFailed);
 }
 
 TEST_F(LeaseSteps, ADelayedTryOfTheAcquisitionDoesNotContinueTheLease) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.store("OTHER bob");
   key_.store("ID ada");
 
-  EXPECT_EQ(lease_.renew().code(), StatusCode::kConditionFailed);
+  EXPECT_EQ(lease_.renew().run().code(), StatusCode::kConditionFailed);
   EXPECT_EQ(key_.revision, 103U);
 }
 
 TEST_F(LeaseSteps, LeavesTheKeyOfAnotherHolder) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.store("OTHER bob");
 
-  EXPECT_TRUE(lease_.give_back(5s).ok());
+  EXPECT_TRUE(lease_.give_back(5s).run().ok());
   EXPECT_EQ(key_.value, "OTHER bob");
 }
 
 TEST_F(LeaseSteps, GivesBackThroughUnknownOutcomes) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.store("ID token=101 ada");
   key_.fates = {Fate::kAnswered, Fate::kDroppedAndUnknown, Fate::kAppliedButUnknown};
 
-  EXPECT_TRUE(lease_.give_back(5s).ok());
+  EXPECT_TRUE(lease_.give_back(5s).run().ok());
   EXPECT_EQ(key_.value, "");
 }
 
 TEST_F(LeaseSteps, ReportsAReleaseThatWasNotConfirmed) {
-  ASSERT_TRUE(lease_.take(0ms).ok());
+  ASSERT_TRUE(lease_.take(0ms).run().ok());
   key_.failure = unavailable("no majority");
 
-  EXPECT_EQ(lease_.give_back(5s).code(), StatusCode::kUnknownOutcome);
+  EXPECT_EQ(lease_.give_back(5s).run().code(), StatusCode::kUnknownOutcome);
 }
 
 }  // namespace
