@@ -58,6 +58,13 @@ Status check_newest_is_meant(const Directory& directory, const std::vector<Catal
     return refuse_to_guess(directory, "its backups are of several clusters", series);
   if (!wanted.bucket && newest.bucket && series.size() > 1)
     return refuse_to_guess(directory, "the newest one holds only " + bucket_phrase(*newest.bucket), series);
+  for (const std::string& name : newest.excluded_buckets) {
+    const auto holds_it = [&name](const CatalogEntry& entry) {
+      return entry.info.bucket.value_or(name) == name && !is_among(entry.info.excluded_buckets, name);
+    };
+    if (!wanted.bucket && !is_among(wanted.excluded_buckets, name) && std::ranges::any_of(series, holds_it))
+      return refuse_to_guess(directory, "the newest one lacks " + bucket_phrase(name), series);
+  }
   // Ids keep the order in which backups were made in one directory. A backup that was copied in from
   // elsewhere has its place only by the clock that named it.
   if (fitting.size() < 2 || !lies_in_future(newest.started_at_ms, wanted.now_ms)) return {};

@@ -15,6 +15,7 @@ struct WantedBackup {
   std::string id;                     // empty: the newest
   std::optional<std::string> bucket;  // nothing: all buckets
   uint64_t now_ms = 0;
+  std::vector<std::string> excluded_buckets = {};
 };
 
 // Returns the backup for a restore or a comparison. Without an id, that is the newest one that can hold the

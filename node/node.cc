@@ -320,8 +320,7 @@ ClusterMember::Callbacks Node::member_callbacks() {
               [this] { return why_clients_should_leave().empty() ? settings_.resp_address : Address(); },
           .before_gossip =
               [this](PeerState& state) {
-                drain_.hold_back(*ring(), life_->coordinator().under_way() > 0 || gate_->waiting() > 0,
-                                 state);
+                drain_.hold_back(*ring(), life_->has_requests() || gate_->waiting() > 0, state);
               }};
 }
 
@@ -538,6 +537,8 @@ void Node::serve(const Caller& caller, ClientRequest&& request, const Requester&
   Status status = security_.access().admit(caller, request);
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
+  // A leave must learn that it can never succeed, while other requests may go to another node.
+  if (status.ok() && std::holds_alternative<ClientLeave>(request.body)) status = lifecycle_.end();
   if (status.ok() && !is_taken) status = refusal_for_clients();
   if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
     return Replies(ports_.doors(), *life_)

@@ -375,8 +375,8 @@ Status verify_and_restore(Store& store, const std::string& path, const std::opti
   if (Status status = check_may_restore(Admin(store, options.timeout)); !status.ok()) return status;
   Result<Survey> survey = WholeKeys(store).survey({.timeout = options.timeout});
   if (!survey.ok()) return survey.status();
-  const Result<std::string> id =
-      choose_backup(*directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms()});
+  const Result<std::string> id = choose_backup(
+      *directory, {options.id, options.bucket, SurveyedClock(*survey).now_ms(), options.excluded_buckets});
   if (!id.ok()) return id.status();
   if (options.id.empty()) {
     if (Status status = check_no_moment_is_passed_over(*directory, *id, options.bucket); !status.ok())

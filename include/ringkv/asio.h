@@ -7,7 +7,8 @@
 // Each call takes the arguments of the blocking call in ringkv/store.h, and then a completion token. The
 // default is use_awaitable. The handler gets what the blocking call returns, and runs on its own executor, or
 // else on that of the AsioStore. So do the functions that a call takes. If one of those throws, the call
-// fails with INVALID_ARGUMENT. No call blocks a thread.
+// fails with INVALID_ARGUMENT. No call waits on a thread, but each pauses it for 1 ms while the store's queue
+// is full. On a pool of threads, call run_alone, transact and anything that you cancel from a strand.
 //
 // A cancelled call ends with StatusReason::kWaitCancelled. The code is UNKNOWN_OUTCOME if a write has been
 // sent, and otherwise UNAVAILABLE. Only a terminal cancellation ends a write.

@@ -59,7 +59,7 @@ class Db : public Store {
   virtual Status close() = 0;
 
   // Hands this peer's data to the other members, and takes it out of the cluster for good. It serves until
-  // the data has moved, finishes the calls that it has accepted, and refuses later ones with
+  // the data has moved, finishes the requests that it has accepted, and refuses later ones with
   // StatusReason::kNodeLeft. Close it afterwards; its directory is then of no use. Peers that call this at
   // the same time leave one after another, and each call succeeds once its peer has left.
   //

@@ -178,11 +178,11 @@ class Life final : public DataPlane, private Committer::Observer {
   Time tick_due_at() const;
   void on_turn_end();  // hands reads over, and the open batch if none is under way
 
-  // Nothing is under way any more and all that was staged is on disk.
-  bool idle() const {
-    return coordinator_.under_way() == 0 && index_scans_.size() == 0 && committer_.is_idle() &&
-           !reads_.has_waiting_clients();
+  bool has_requests() const {
+    return coordinator_.under_way() > 0 || index_scans_.size() > 0 || reads_.has_waiting_clients();
   }
+  // Nothing is under way any more and all that was staged is on disk.
+  bool idle() const { return !has_requests() && committer_.is_idle(); }
   bool off_loop() const { return jobs_.running() > 0; }  // something still uses the engine
   bool off_loop_but_for_reclaims() const { return jobs_.running() > reclaims_; }
   // Makes the reclaims end soon. Nothing can be flushed afterwards.

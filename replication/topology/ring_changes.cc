@@ -283,6 +283,17 @@ RingEdit begun_queued_joins() {
   };
 }
 
+RingEdit cancelled_queued_join(std::string_view name) {
+  return [name = std::string(name)](RingDescription ring) -> Result<RingDescription> {
+    const Member* joiner = ring.find_member(name);
+    if (joiner == nullptr || !is_queued(ring, *joiner) || ring.plan) return ring;
+    edit_members(ring, [&name](std::vector<Member>& members) {
+      std::erase_if(members, [&name](const Member& member) { return member.name == name; });
+    });
+    return ring;
+  };
+}
+
 Status check_own_leave(const RingDescription& ring, const Member& leaver) {
   const auto staying = std::count_if(ring.members.begin(), ring.members.end(), [&](const Member& member) {
     return member.site == leaver.site && member.node != leaver.node && !member.lost &&

@@ -23,6 +23,7 @@ RingEdit begun_joins(std::vector<Member> joiners);
 RingEdit queued_join(const Member& joiner);
 // Begins that next change. If the queued members can't get partitions, their joins are cancelled.
 RingEdit begun_queued_joins();
+RingEdit cancelled_queued_join(std::string_view name);
 // A member's copies move to the others. It stays a member, without partitions, until it is removed.
 RingEdit begun_leave(std::string_view name);
 // The same for a member that asks for it itself, if check_own_leave() allows it.

@@ -234,17 +234,29 @@ std::optional<RingDriver::Step> RingDriver::next(const RingView& view, const Sta
     return Step{finished(ring.epoch), "the change of the ring is finished"};
   }
   std::optional<Step> step = next_of_members(view, state_of, now);
-  if (!step) step = next_of_queued(ring);
+  if (!step) step = next_of_queued(view, now);
   if (!step) step = next_of_absent(view, state_of);
   return own_turn ? std::move(step) : std::nullopt;
 }
 
-std::optional<RingDriver::Step> RingDriver::next_of_queued(const RingDescription& ring) {
+// A change with a member that is down could not end, and its cancellation would expel the other joiners too.
+std::optional<RingDriver::Step> RingDriver::next_of_queued(const RingView& view, Time now) {
+  const RingDescription& ring = view.ring().description();
   if (planted(Plant::kQueuedJoinerStays)) return std::nullopt;
   std::vector<Member> queued;
   std::copy_if(ring.members.begin(), ring.members.end(), std::back_inserter(queued),
                [&ring](const Member& member) { return is_queued(ring, member); });
   if (queued.empty() || ring.plan || !check_no_leaver(ring).ok()) return std::nullopt;
+  bool all_answer = true;
+  for (const Member& member : queued) {
+    if (is_given_up(view, member.node, now)) {
+      return Step{
+          cancelled_queued_join(member.name),
+          cat("the join of ", member.name, " is cancelled, because it has been unreachable for too long")};
+    }
+    all_answer = all_answer && view.answers(member.node);
+  }
+  if (!all_answer) return std::nullopt;
   return Step{begun_queued_joins(), cat("data moves to ", names_of(queued))};
 }
 

@@ -69,7 +69,7 @@ class RingDriver {
   bool is_given_up(const RingView& view, NodeId node, Time now);
   std::optional<NodeId> given_up(const RingView& view, Time now);
   std::optional<Step> next_of_members(const RingView& view, const StateOf& state_of, Time now);
-  static std::optional<Step> next_of_queued(const RingDescription& ring);
+  std::optional<Step> next_of_queued(const RingView& view, Time now);
   std::optional<Step> next_vote(const RingView& view, const StateOf& state_of, Time now) const;
   std::optional<Step> next_of_absent(const RingView& view, const StateOf& state_of);
   static std::vector<NodeId> given_up_by(const RingView& view, const Member& member, const StateOf& state_of);

@@ -169,6 +169,13 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
     return FileSystem::NewLogger(name, options, logger, context);
   }
 
+  IOStatus LockFile(const std::string& name, const rocksdb::IOOptions& options, rocksdb::FileLock** lock,
+                    rocksdb::IODebugContext* context) override {
+    IOStatus status = target()->LockFile(name, options, lock, context);
+    if (status.ok()) give_to_store_user(name);
+    return status;
+  }
+
   IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                            std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* context) override {
     const std::filesystem::path path = name;

@@ -40,8 +40,8 @@ class OneNode(unittest.TestCase):
         keys = ["b/", "b/1", "b/10", "b/2", "b/2/x", "b/3"]
         fill(self.node, "mail", [*keys, "b", "bb/1", "a/9", "c/0"])
         for prefix in ("b/", "b/2"):
-            for low in ("", "a", "b/10", "b/11", "c"):
-                for high in ("", "b/", "b/2/x", "z"):
+            for low in ("", "b/", "b/10", "b/11", "b/z"):
+                for high in ("", "b/", "b/2/x", "b0"):
                     expected = [key for key in keys if key.startswith(prefix) and low <= key < (high or "~")]
                     flags = ("--prefix", prefix, "--from", low, "--until", high)
                     self.assertEqual(scan(self.node, "mail", *flags), expected, flags)

@@ -45,7 +45,9 @@ class Backups(TestCase):
         self.db.put("c", b"3")
         second = self.db.create_backup(self.backups, exclude_buckets=["locks"], keep=1)
         self.assertEqual((first.parent, first.keys, second.parent, second.keys_written), (None, 2, first.id, 1))
-        restored = self.target.restore_backup(self.backups, mode="exact")
+        with self.assert_fails(ringkv.Code.INVALID_ARGUMENT, "the newest one lacks bucket 'locks'"):
+            self.target.restore_backup(self.backups, mode="exact")
+        restored = self.target.restore_backup(self.backups, mode="exact", id=second.id)
         self.assertEqual((restored.id, restored.written, restored.deleted), (second.id, 3, 0))
         self.assertRegex(restored.warnings[0], "without bucket 'locks'")
         self.assertEqual(self.target.restore_backup(self.backups, bucket="locks", mode="missing").id, whole.id)

@@ -51,7 +51,7 @@ class Examples(TestCase):
         self.assertEqual(answer.stdout.splitlines(),
                          ["True True False", "[b'a1']", "b'c3' b'b2'", "[b'b2', b'c3', b'a1']",
                           "mail for a1", "mail for b2", "mail for c3", """b'{"user": "ada"}'""", "None",
-                          "{b'pencil': b'2'}", "1", "[b'filled her cart', b'signed up']", "b'paid'",
+                          "{b'pencil': b'2'}", "1", "b'1'", "[b'filled her cart', b'signed up']", "b'paid'",
                           "5 sold, [b'0'] left", "1 owner", "8 indexed, 5 sent"])
 
     def test_the_sql_of_the_modelling_page_prints_what_it_shows(self):

@@ -146,17 +146,20 @@ class GetsOfTheHolder(Sharing):
         wait_until(lambda: entry_of("read"), "the get is audited")
         self.assertEqual(entry_of("read")["who"], entry_of("written")["who"])
 
-    def test_a_child_cannot_read_the_copy_of_its_parent(self):
+    def test_a_child_does_not_read_the_stale_copy_of_its_parent(self):
         self.assert_script_prints("""
             import os, ringkv
             db = ringkv.open_dict("data", partitions=16)
             db["k"] = 1
+            changed, tell = os.pipe()
             if os.fork() == 0:
-                try: db["k"]
-                except ringkv.Error as error: print(error.code.name)
+                os.read(changed, 1)
+                print(db["k"])
             else:
+                db["k"] = 2
+                os.write(tell, b"x")
                 os.wait()
-        """, "FORBIDDEN\n")
+        """, "2\n")
 
 
 class Takeover(Sharing):

@@ -29,7 +29,10 @@ class [[nodiscard]] Steps {
     std::suspend_always initial_suspend() const noexcept { return {}; }
     ResumeCaller final_suspend() const noexcept { return {}; }
     void return_value(T value) { result.emplace(std::move(value)); }
-    void unhandled_exception() { exception = std::current_exception(); }
+    void unhandled_exception() {
+      exception = std::current_exception();
+      if (!exception) throw;  // The thread was cancelled, or has called pthread_exit.
+    }
 
     std::optional<T> result;
     std::exception_ptr exception;

@@ -68,12 +68,15 @@ Steps<Status> write_until_settled(Waiter& waiter, std::string_view subject, std:
   if (status.code() != StatusCode::kUnknownOutcome || operation_id.empty()) co_return status;
 
   while ((status.code() == StatusCode::kUnknownOutcome || says_nothing_was_written(status)) &&
-         !is_store_gone(status) && time_until(deadline) > kRepeatPause) {
+         !is_store_gone(status) && status.reason() != StatusReason::kOutcomeLost &&
+         time_until(deadline) > kRepeatPause) {
     const bool goes_on = co_await waiter.pause(kRepeatPause);
     if (!goes_on) break;
     status = co_await try_once();
   }
-  co_return status.ok() ? status : still_unknown(subject, status, operation_id);
+  if (status.ok()) co_return status;
+  const Status unknown = still_unknown(subject, status, operation_id);
+  co_return waiter.is_cancelled() ? unknown.with_reason(StatusReason::kWaitCancelled) : unknown;
 }
 
 Steps<Status> pause_after_conflict(Waiter& waiter, const Status& conflict, const LostAttempt& lost) {

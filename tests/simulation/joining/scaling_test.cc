@@ -65,14 +65,14 @@ class Scaling : public testing::Test {
   void start_n5_behind_n4() {
     ring_.node(4).start();
     ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(4, 4); }));
-    ring_.pass(50ms);
+    ASSERT_TRUE(ring().change);
     ring_.node(4).freeze(60s);
     ring_.node(5).start();
     ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(5, 5) && ring_.knows(1, 5); }, 20s));
-    ASSERT_TRUE(ring().change && is_queued(ring(), ring().members.back()));
+    ASSERT_TRUE(ring().change && is_queued(ring(), *ring().find_member("n5")));
   }
 
-  SmallRing ring_{5};
+  SmallRing ring_{6};
 };
 
 TEST_F(Scaling, ASecondJoinerServesWhileTheFirstGetsItsData) {
@@ -92,8 +92,19 @@ TEST_F(Scaling, AQueuedJoinerOutlastsTheCancelledJoinBeforeIt) {
   ASSERT_EQ(ask(1, ClientCancelPlan{ring().epoch}).status, Status());
 
   ASSERT_TRUE(settles_at(4));
-  EXPECT_EQ(ring().members.back().name, "n5");
+  EXPECT_EQ(ring().find_member("n4"), nullptr);
   EXPECT_GT(ring_.node(5).life()->store().leaves().keys(), 100U);
+  expect_all_keys(5);
+}
+
+TEST_F(Scaling, AQueuedJoinerOutlastsAnotherThatDies) {
+  ASSERT_NO_FATAL_FAILURE(start_n5_behind_n4());
+  ring_.node(6).start();
+  ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(6, 6); }, 20s));
+  ring_.node(6).freeze(1h);
+  ring_.pass(11min);
+
+  ASSERT_TRUE(settles_at(5));
   expect_all_keys(5);
 }
 
@@ -123,6 +134,11 @@ TEST_F(Scaling, ALeaverFinishesItsRequestsAndThenRefuses) {
   ASSERT_TRUE(settles_at(4));
   ASSERT_EQ(ask(4, ClientLeave()).status, Status());
   for (const char* other : {"n1", "n2", "n3"}) ring_.network().delay({other, "n4"}, 300ms);
+  // Any switch of owners can leave a consistent write unknown until its client repeats it.
+  ASSERT_TRUE(ring_.pass_until([this] {
+    const std::optional<RingChange>& change = ring_.node(4).life()->ring().description().change;
+    return change && change->switched;
+  }));
 
   int written = 0;
   int open = 0;
