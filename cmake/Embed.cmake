@@ -1,9 +1,10 @@
-# ringkv_embed(TARGET FUNCTION FILE …): compiles files into a target as byte strings. It adds a source that defines
+# ringkv_embed(TARGET FUNCTION FILE …): compiles text files into a target as byte strings. It adds a source that defines
 #
 #   namespace ringkv { std::string_view FUNCTION(std::string_view name); }
 #
 # which returns the bytes of the file with that name (without its folder), or an empty view if there is none. The code
 # that uses the function declares it. Call this in the folder that defines TARGET; relative paths start there.
+# A JavaScript file loses its blocks of JSDoc, which only the type checker needs.
 #
 # The build runs this same file as a script to write the source, and does so again when one of the files changes.
 if(NOT CMAKE_SCRIPT_MODE_FILE)
@@ -31,8 +32,12 @@ string(APPEND text "std::string_view ${FUNCTION}(std::string_view name) {\n")
 string(REPEAT "." 128 line)
 foreach(file IN LISTS FILES)
   cmake_path(GET file FILENAME name)
-  file(SIZE ${file} size)
-  file(READ ${file} bytes HEX)
+  file(READ ${file} content)
+  if(name MATCHES "\\.js$")
+    string(REGEX REPLACE " */\\*\\*[^*]*\\*+([^/*][^*]*\\*+)*/\n" "" content "${content}")
+  endif()
+  string(LENGTH "${content}" size)
+  string(HEX "${content}" bytes)
   string(REGEX REPLACE "(${line})" "\\1\"\n\"" bytes "${bytes}")
   string(REGEX REPLACE "([0-9a-f][0-9a-f])" "\\\\x\\1" bytes "${bytes}")
   string(APPEND text "  if (name == \"${name}\") return {\n\"${bytes}\", ${size}};\n")

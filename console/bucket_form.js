@@ -1,8 +1,10 @@
-// The dialog that creates a bucket or changes its settings. The node checks the values, and the form shows its reason.
+// The dialog that creates a bucket or changes its settings. The node checks the values, and the form words its reason.
 
 import { CONFLICTS, LOCAL, ORDERED } from "./bucket_kinds.js";
-import { html, update } from "./dom.js";
+import { attributeAt, html } from "./dom.js";
 import { exactBytes, exactDuration, readable, unescaped } from "./format.js";
+import { checkedTime, FieldError, FormProblem, reworded, setLocked, TIME_NEEDED, VERBATIM } from "./forms.js";
+import { isAskingForLogin } from "./login.js";
 import { request } from "./request.js";
 
 /** @import {Bucket} from "./documents.js" */
@@ -12,6 +14,17 @@ import { request } from "./request.js";
 
 // A change is answered when every member has it. The node gives up first, so that its reason is shown.
 const CHANGE_TIMEOUT_S = 15;
+const SIZE_NEEDED = "Give a size above zero with its unit, such as 500MB or 10GiB.";
+
+/** @type {[RegExp, string, string][]} */
+const WORDINGS = [
+  [/field ttl|--ttl/, "ttl", TIME_NEEDED],
+  [/field max_size/, "max-size", SIZE_NEEDED],
+  [/separator/, "separator", "Give one ASCII character, such as / or :."],
+  [/^--r .* keeps (.*)/, "r", "R is too high. The cluster keeps $1."],
+  [/^--w .* keeps (.*)/, "w", "W is too high. The cluster keeps $1."],
+  [/ of (\d+) copies would let gets miss/, "r", "R and W together must be more than $1, or gets could miss a put."],
+];
 
 /**
  * @param {string} name
@@ -21,12 +34,11 @@ const CHANGE_TIMEOUT_S = 15;
  */
 function field(name, label, hint, attributes) {
   const id = `bucket-${name}`;
-  const plain = { autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
   return html(
     "div",
     "labelled",
     html("label", { for: id }, label),
-    html("input", { id, name, class: "field", "aria-describedby": `${id}-hint`, ...plain, ...attributes }),
+    html("input", { id, name, "aria-describedby": `${id}-hint`, ...VERBATIM, ...attributes }),
     html("p", { id: `${id}-hint`, class: "muted" }, hint),
   );
 }
@@ -48,6 +60,7 @@ function fixedFields() {
     field("name", "Name", "1 to 64 letters, digits, dots, hyphens and underscores.", {
       required: "required",
       pattern: String.raw`[A-Za-z0-9._\-]{1,64}`,
+      "data-needs": "Give a name with only these characters.",
     }),
     html("fieldset", {}, html("legend", {}, "Kind"), ...kinds),
     field("separator", "Separator, for an ordered bucket", `${ORDERED} Give one character, such as /, or \\xNN.`, {}),
@@ -60,7 +73,13 @@ function fixedFields() {
  */
 function settingFields({ r, w, ttl, scope, max_size: limit }, offersScope) {
   /** @param {number} value */
-  const quorum = (value) => ({ type: "number", min: 1, max: 255, placeholder: "majority", value: value || null });
+  const quorum = (value) => ({
+    inputmode: "numeric",
+    pattern: String.raw`\s*([1-9]\d?|majority)?\s*`,
+    "data-needs": "Give a number of replicas, or leave it empty for a majority.",
+    placeholder: "majority",
+    value: value || null,
+  });
   return [
     field("ttl", "Expiry", "Values that are written from now on expire after this time, such as 30m or 7d.", {
       placeholder: "never",
@@ -98,12 +117,25 @@ const settingsOf = (bucket) => ({
   max_size: bucket?.max_bytes ? exactBytes(bucket.max_bytes) : "none",
 });
 
+/** @param {RequestError} error */
+function problemOf(error) {
+  if (error instanceof FieldError) return error;
+  if (error.status === 401) return new Error("Nothing was changed, because your login had ended.");
+  if (error.isOutcomeUnknown)
+    return new Error(`${error.message}. The change may still take effect, so check the list.`);
+  if (/^bucket .* exists already/.test(error.message)) return new FieldError("name", "A bucket with this name exists.");
+  return reworded(new Error(readable(error.message)), WORDINGS);
+}
+
 export class BucketForm {
   #bucket;
   #onSent;
   #form;
   #dialog;
-  #problem = html("p", { class: "problem", role: "alert" });
+  #problem = new FormProblem("bucket-problem");
+  /** @type {Set<string>} the names of the controls that the user has typed into */
+  #touched = new Set();
+  #cancel = html("button", { type: "button", class: "button" }, "Cancel");
   #submit = html("button", { class: "button primary" });
 
   /**
@@ -116,33 +148,48 @@ export class BucketForm {
     this.#bucket = bucket;
     this.#onSent = onSent;
     const title = bucket === null ? "Create a bucket" : `Change ${bucket.name || "the default bucket"}`;
-    const cancel = html("button", { type: "button", class: "button" }, "Cancel");
     this.#submit.append(bucket === null ? "Create" : "Save");
     this.#form = /** @type {HTMLFormElement} */ (
       html(
         "form",
-        "stack",
+        { class: "stack", novalidate: "novalidate" },
         html("h2", { id: "bucket-form-title" }, title),
         ...(bucket === null ? fixedFields() : []),
         ...settingFields(settingsOf(bucket), hasSites || bucket?.scope === "local"),
         html("p", "muted", "A bucket's name, kind and separator can't be changed."),
-        this.#problem,
-        html("div", "actions", cancel, this.#submit),
+        this.#problem.place,
+        html("div", "actions", this.#cancel, this.#submit),
       )
     );
     this.#dialog = /** @type {HTMLDialogElement} */ (
       html("dialog", { id: "bucket-form", "aria-labelledby": "bucket-form-title" }, this.#form)
     );
-    cancel.addEventListener("click", () => this.#dialog.close());
-    this.#dialog.addEventListener("close", () => this.#dialog.remove());
+    // A request that has been sent can't be taken back.
+    this.#cancel.addEventListener("click", () => this.#isSending || this.#dialog.close());
+    this.#dialog.addEventListener("cancel", (event) => this.#isSending && event.preventDefault());
+    this.#dialog.addEventListener("close", () => {
+      if (!isAskingForLogin()) return this.#dialog.remove();
+      document.addEventListener("loggedin", () => this.#dialog.showModal(), { once: true });
+    });
+    this.#form.addEventListener("input", (event) => this.#touched.add(attributeAt(event, "name") ?? ""));
     this.#form.addEventListener("change", () => this.#followKind());
     this.#form.addEventListener("submit", (event) => {
       event.preventDefault();
-      if (this.#submit.ariaDisabled !== "true") void this.#send();
+      if (!this.#isSending) void this.#send();
     });
     this.#followKind();
     document.body.append(this.#dialog);
     this.#dialog.showModal();
+  }
+
+  get #isSending() {
+    return this.#submit.ariaDisabled === "true";
+  }
+
+  /** @param {boolean} isSending A disabled button would lose the focus. */
+  #setSending(isSending) {
+    for (const button of [this.#submit, this.#cancel]) button.ariaDisabled = isSending ? "true" : null;
+    setLocked(this.#form, isSending);
   }
 
   /** @param {string} name of a field. One that is absent or disabled is empty. */
@@ -157,19 +204,22 @@ export class BucketForm {
       this.#form.querySelector("#bucket-quorums")?.toggleAttribute(name, isConsistent);
   }
 
-  /** Only these are sent, so that the form does not undo what somebody else has changed meanwhile. */
+  /** Only these are sent, so that the form does not undo what somebody else has changed in the others. */
   #editedSettings() {
-    /** @type {Record<string, string | number>} */
-    const before = settingsOf(this.#bucket);
+    this.#problem.checkControls();
+    /** @type {(name: string, placeholder: string) => string} */
+    const given = (name, placeholder) => this.#text(name).trim().replace(new RegExp(`^${placeholder}$`, "i"), "");
+    const [ttl, size] = [given("ttl", "never"), given("max-size", "none")];
+    if (/\d$/.test(size)) throw new FieldError("max-size", SIZE_NEEDED);
     /** @type {Settings} */
-    const after = {
-      r: Number(this.#text("r")),
-      w: Number(this.#text("w")),
-      ttl: this.#text("ttl").trim() || "0s",
+    const settings = {
+      r: Number(given("r", "majority")),
+      w: Number(given("w", "majority")),
+      ttl: ttl ? checkedTime(ttl) : "0s",
       scope: this.#text("scope") || "global",
-      max_size: this.#text("max-size").trim() || "none",
+      max_size: size || "none",
     };
-    return Object.fromEntries(Object.entries(after).filter(([name, value]) => value !== before[name]));
+    return Object.fromEntries(Object.entries(settings).filter(([name]) => this.#touched.has(name.replace("_", "-"))));
   }
 
   /** @returns {Promise<string>} what has been done */
@@ -189,20 +239,19 @@ export class BucketForm {
   }
 
   async #send() {
-    // A disabled button would lose the focus.
-    this.#submit.ariaDisabled = "true";
-    update(this.#problem);
+    this.#problem.clear();
+    const applied = this.#apply();
+    this.#setSending(true);
     /** @type {string | RequestError} */
-    const result = await this.#apply().catch((error) => error);
-    this.#submit.ariaDisabled = null;
+    const result = await applied.catch((error) => error);
+    this.#setSending(false);
     if (typeof result === "string") {
       this.#dialog.close();
       this.#onSent(result);
       return;
     }
-    const doubt = result.isOutcomeUnknown ? ". The change may still take effect, so check the list." : "";
-    const message = readable(result.message) + doubt;
-    if (this.#dialog.open) update(this.#problem, message);
-    else this.#onSent(`The request failed: ${message}`);
+    const problem = problemOf(result);
+    if (this.#dialog.isConnected) this.#problem.show(problem);
+    else this.#onSent(`The request failed: ${problem.message}`);
   }
 }

@@ -125,6 +125,7 @@ export class BucketsPage {
   }
 
   show() {
+    for (const part of [this.#list, this.#indexes]) part.classList.add("stale");
     this.#poller.start();
   }
 

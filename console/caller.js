@@ -11,6 +11,17 @@ export async function loadCaller() {
   ({ roles } = await requestJson("GET", "whoami"));
 }
 
+/** Returns whether the stored token allows all that the page's earlier token did, if there was one. */
+export async function hasEarlierRoles() {
+  const earlier = roles;
+  if (earlier.length === 0) return false;
+  /** @type {{roles: string[]}} */
+  const caller = await requestJson("GET", "whoami");
+  if (!caller.roles.includes("admin") && !earlier.every((role) => caller.roles.includes(role))) return false;
+  roles = caller.roles;
+  return true;
+}
+
 export const mayAdminister = () => roles.includes("admin");
 
 export const mayMonitor = () => mayAdminister() || roles.includes("monitor");

@@ -77,29 +77,44 @@ function transferFacts({ partitions, partitions_done: done, bytes: moved, second
   return typeof left === "number" ? `${rate} · ${duration(Math.ceil(left))} left` : rate;
 }
 
+/** @type {Map<string, number>} the most partitions that each member's transfers have had during this change */
+const mostPartitions = new Map();
+
+/**
+ * A member compares each partition with all of its owners, so it has several transfers for one move of the plan. A
+ * partition counts as taken over only when all of them have ended.
+ * @type {(receiver: Receiver, palette: Palette) => Element}
+ */
+function takeoverItem({ name, to_take_over: all, taken_over: done, taken_in: speed, transfers }, palette) {
+  const most = Math.max(mostPartitions.get(name) ?? 0, combined(transfers, (one) => one.partitions) ?? 0);
+  mostPartitions.set(name, most);
+  const left = combined(transfers, (one) => one.partitions - one.partitions_done) ?? 0;
+  const share = Math.max(done / all, most === 0 ? 0 : 1 - left / most);
+  const seconds = transfers[0]?.seconds_left;
+  const facts = [
+    `${Math.floor(100 * share)}% copied`,
+    `${bytes(speed)}/s`,
+    typeof seconds === "number" && `${duration(Math.ceil(seconds))} left`,
+  ];
+  const title = `${name} takes over ${counted(all, "partition")}`;
+  return progress(title, facts.filter(Boolean).join(" · "), share, palette.of(name));
+}
+
 /**
  * @param {Receiver} receiver
  * @param {Palette} palette
  */
-function receiverItems({ name, to_take_over: all, taken_over: done, taken_in: speed, paused, transfers }, palette) {
-  const items = transfers.map((transfer) =>
+function receiverItems(receiver, palette) {
+  const { name, paused, transfers } = receiver;
+  /** @param {Transfer} transfer */
+  const transferItem = (transfer) =>
     progress(
       `${transfer.from} → ${transfer.to}`,
       transferFacts(transfer),
       transfer.partitions_done / (transfer.partitions || 1),
       palette.of(transfer.from),
-    ),
-  );
-  if (all > 0) {
-    items.unshift(
-      progress(
-        `${name} takes over ${counted(all, "partition")}`,
-        `${count(done)} done · ${bytes(speed)}/s`,
-        done / all,
-        palette.of(name),
-      ),
     );
-  }
+  const items = receiver.to_take_over > 0 ? [takeoverItem(receiver, palette)] : transfers.map(transferItem);
   if (paused) items.push(html("li", {}, sign("warning"), `Transfers to ${name} are paused: ${paused}`));
   return items;
 }
@@ -145,7 +160,14 @@ function busiestItems(receivers, palette) {
  * @param {Palette} palette
  */
 export function showChanges({ status, plan, transfers }, palette) {
-  const receivers = transfers?.members ?? [];
+  const isChanging = status.stage === "begun" || status.stage === "switched";
+  if (!isChanging) mostPartitions.clear();
+  // Members also repair small differences all the time. During a change, that would look like a part of it.
+  const members = transfers?.members ?? [];
+  const repairing = members.filter(
+    (member) => isChanging && member.transfers.length > 0 && member.to_take_over === 0 && !member.to_refill,
+  );
+  const receivers = members.map((one) => (repairing.includes(one) ? { ...one, transfers: [] } : one));
   const items = isLarge(status.members)
     ? busiestItems(receivers, palette)
     : receivers.flatMap((receiver) => receiverItems(receiver, palette));
@@ -162,6 +184,8 @@ export function showChanges({ status, plan, transfers }, palette) {
         ...withCode("`kvctl plan` adds, removes and replaces nodes. The plan and its transfers appear here."),
       ),
     items.length > 0 && html("ul", "stack scroll", ...items),
+    repairing.length > 0 &&
+      note(`Apart from the plan, copies are being repaired on ${listed(repairing.map(({ name }) => name))}.`),
     status.waiting.length > 0 &&
       note(`Waiting to join: ${listed(status.waiting)}.${hasPlan ? "" : " `kvctl plan join NAME` adds a node."}`),
     transfers ? noAnswerNote(transfers.unreachable) : note("The node did not send the transfers."),

@@ -90,7 +90,7 @@ export class ClusterPage {
   #checkAge() {
     const ageMs = this.#latest && Date.now() - this.#latest.timeMs;
     if (this.#failure === null && (ageMs ?? 0) < OUTDATED_MS) return;
-    showOutdated(this.#failure ?? `${location.host} has not answered yet`, ageMs === null ? null : ageMs / 1000);
+    showOutdated(this.#failure, ageMs === null ? null : ageMs / 1000);
   }
 
   /** @param {string?} name */

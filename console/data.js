@@ -1,14 +1,14 @@
 // The Data page. It connects the choice of a bucket and a prefix or an index, the list of keys and the open key, and
-// keeps all three in the address.
+// keeps all three in the address. Each move of the user is an entry of the browser's history.
 
 import { mayMonitor, mayRead, mayWrite, namedBuckets } from "./caller.js";
-import { labelled, VERBATIM } from "./data_editor.js";
 import { GroupList } from "./data_groups.js";
 import { addToAddress, IndexControls, indexInAddress } from "./data_index.js";
 import { KeyPanel } from "./data_key.js";
 import { KeyList } from "./data_list.js";
-import { html, update } from "./dom.js";
+import { html, setOptions, update } from "./dom.js";
 import { escaped, unescaped } from "./format.js";
+import { labelled, VERBATIM } from "./forms.js";
 import { requestJson } from "./request.js";
 
 /** @import {Range} from "./data_reads.js" */
@@ -26,7 +26,10 @@ export class DataPage {
   #create = html("button", { id: "data-create", type: "button", class: "button" }, "New key");
   #findGroups = html("button", { id: "data-find-groups", type: "button", class: "button" }, "Groups");
   #hint = html("p", { id: "data-hint", class: "muted" });
-  #list = new KeyList((key) => void this.#choose(key));
+  #list = new KeyList(
+    (key) => void this.#choose(key),
+    () => this.#writeAddress("replaceState"),
+  );
   #index = new IndexControls((index) => void this.#go({ bucket: this.#name.value, prefix: "", index }));
   #groups = new GroupList((prefix) => void (this.#range && this.#go({ ...this.#range, prefix })));
   #panel = new KeyPanel({
@@ -41,6 +44,8 @@ export class DataPage {
   /** @type {string?} Without its settings, a bucket's groups are listed only if the user has asked for them. */
   #groupsAskedFor = null;
   #isShown = false;
+  /** The page is changing several of its parts, and writes the address afterwards. */
+  #isMoving = false;
 
   /** @param {HTMLElement} root */
   constructor(root) {
@@ -60,10 +65,12 @@ export class DataPage {
     form.addEventListener("submit", (event) => {
       event.preventDefault();
       void this.#groups.reload();
+      void this.#loadBuckets();
       const prefix = unescaped(this.#prefix.value);
       void this.#go({ bucket: this.#name.value.trim(), prefix, index: this.#index.query });
     });
     this.#select.addEventListener("change", () => this.#go({ bucket: this.#select.value, prefix: "" }));
+    this.#select.addEventListener("focus", () => this.#loadBuckets());
     this.#findGroups.addEventListener("click", () => {
       this.#groupsAskedFor = this.#name.value.trim();
       void this.#groups.reload();
@@ -82,10 +89,10 @@ export class DataPage {
     if (this.#range === null || parameters.size > 0) {
       const bucket = parameters.get("bucket") ?? (mayRead("") ? "" : (namedBuckets()[0] ?? ""));
       const [prefix, key] = ["prefix", "key"].map((name) => unescaped(parameters.get(name) ?? ""));
-      void this.#go({ bucket, prefix, index: indexInAddress(parameters) }, key);
-    } else this.#writeAddress();
+      void this.#go({ bucket, prefix, index: indexInAddress(parameters) }, { key, follows: parameters.has("live") });
+    } else this.#writeAddress("replaceState");
     this.#pauseIfHidden();
-    if (mayMonitor()) void this.#loadBuckets();
+    void this.#loadBuckets();
   }
 
   hide() {
@@ -98,27 +105,35 @@ export class DataPage {
   }
 
   async #loadBuckets() {
+    if (!mayMonitor()) return;
     this.#buckets = await requestJson("GET", "buckets").catch(() => this.#buckets);
     this.#showBucket();
   }
 
   /**
    * @param {Range} range
-   * @param {string} [key] the key to open, or "" for none. By default, the open key stays if the bucket does.
+   * @param {{key: string, follows: boolean}} [address] the rest of the address, if that is what has changed. An empty
+   *   key opens none. Without it, the open key stays if the bucket does.
    */
-  async #go(range, key) {
+  async #go(range, address) {
     const { place } = this.#panel;
-    const stays = place?.bucket === range.bucket && (key ?? place.key) === place.key;
+    const stays = place?.bucket === range.bucket && (address?.key ?? place.key) === place.key;
     if (place === null || stays || (await this.#panel.mayLeave())) {
-      this.#range = range.index ? { ...range, prefix: "" } : range;
-      this.#list.show(this.#range);
-      if (!stays) this.#panel.open(key ? { bucket: range.bucket, key } : null);
+      const wanted = range.index ? { ...range, prefix: "" } : range;
+      // Back to another key leaves the list on its page.
+      const keepsList =
+        JSON.stringify(wanted) === JSON.stringify(this.#range) && address?.follows === this.#list.isFollowing;
+      this.#range = wanted;
+      this.#isMoving = true;
+      if (!keepsList) this.#list.show(wanted, address?.follows ?? false);
+      if (!stays) this.#panel.open(address?.key ? { bucket: range.bucket, key: address.key } : null);
+      this.#isMoving = false;
     }
     this.#name.value = this.#range?.bucket ?? "";
     this.#prefix.value = escaped(this.#range?.prefix ?? "");
     this.#index.fill(this.#range?.index);
     this.#showBucket();
-    this.#writeAddress();
+    this.#writeAddress(address ? "replaceState" : "pushState");
   }
 
   /** @param {string} key */
@@ -132,16 +147,19 @@ export class DataPage {
   #onMoved(closedKey) {
     this.#list.mark(this.#panel.place?.key ?? null);
     if (closedKey !== undefined && document.activeElement?.closest("#data-form") === null) this.#list.focus(closedKey);
-    this.#writeAddress();
+    this.#writeAddress("pushState");
   }
 
-  #writeAddress() {
-    if (!this.#isShown || this.#range === null) return;
+  /** @param {"pushState" | "replaceState"} method */
+  #writeAddress(method) {
+    if (!this.#isShown || this.#isMoving || this.#range === null) return;
     const parameters = new URLSearchParams({ bucket: this.#range.bucket });
     if (this.#range.prefix) parameters.set("prefix", escaped(this.#range.prefix));
     if (this.#range.index) addToAddress(this.#range.index, parameters);
     if (this.#panel.place?.key) parameters.set("key", escaped(this.#panel.place.key));
-    history.replaceState(null, "", `#/data?${parameters}`);
+    if (this.#list.isFollowing) parameters.set("live", "true");
+    const address = `#/data?${parameters}`;
+    if (address !== location.hash) history[method](null, "", address);
   }
 
   // A token that may read every bucket, but may not list them, gets a field for the name in place of the choice.
@@ -152,7 +170,7 @@ export class DataPage {
     this.#name.parentElement?.toggleAttribute("hidden", !isTyped);
     this.#select.parentElement?.toggleAttribute("hidden", isTyped);
     const names = new Set([...(this.#buckets?.map(({ name }) => name) ?? namedBuckets()).filter(mayRead), bucket]);
-    this.#select.replaceChildren(...[...names].sort().map((name) => new Option(name || "(default)", name)));
+    setOptions(this.#select, [...names].sort(), "(default)");
     this.#select.value = bucket;
     this.#create.toggleAttribute("hidden", !mayWrite(bucket));
 

@@ -2,13 +2,16 @@
 // Bytes are held in strings with one character for each byte, as `atob` returns them.
 
 import { escaped, unescaped } from "./format.js";
+import { FieldError } from "./forms.js";
 
-/** @typedef {"text" | "escaped" | "hex"} Notation */
+/** @typedef {"text" | "crlf" | "escaped" | "hex"} Notation */
 
 const HEX_LINE_BYTES = 16;
 const KEY_BYTES_SHOWN_MAX = 300;
 // Without a limit, deeply nested JSON would grow with the square of its size.
 const JSON_INDENTS_MAX = 16;
+// Control characters other than line feed and tab, the byte order mark, and those that reorder the text around them.
+const NOT_PLAIN = /[^\P{Cc}\n\t]|[\ufeff\u202a-\u202e\u2066-\u2069]/u;
 
 /** @param {string} raw */
 export const toArray = (raw) => Uint8Array.from(raw, (byte) => byte.charCodeAt(0));
@@ -39,8 +42,22 @@ export const shortKey = (raw) =>
  */
 export const escapedLines = (raw) => raw.replace(/[^\n\t]+/g, escaped);
 
-/** @param {string} raw */
-const withBackslashes = (raw) => escapedLines(raw).replaceAll("\\x5c", "\\");
+/**
+ * Returns null unless the bytes are ordinary text, which a text area keeps as it is.
+ * @param {string} raw
+ * @param {boolean} [isCut]
+ */
+function plainText(raw, isCut) {
+  const text = decoded(raw, isCut);
+  return text === null || NOT_PLAIN.test(text) ? null : text;
+}
+
+/**
+ * Ordinary text is shown as it is, also its backslashes. Any other value is shown with escapes.
+ * @param {string} raw
+ * @param {boolean} [isCut]
+ */
+export const shownText = (raw, isCut) => plainText(raw.replaceAll("\r\n", "\n"), isCut) ?? escapedLines(raw);
 
 /** @param {string} raw */
 const hexOf = (raw) => Array.from(raw, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join(" ");
@@ -77,7 +94,7 @@ export function indentedJson(raw) {
     if (/^[\]}]$/.test(token)) return newLine() + token;
     return token === ":" ? ": " : token.replace(/\s/g, "");
   });
-  return withBackslashes(indented);
+  return plainText(indented) ?? escapedLines(indented).replaceAll("\\x5c", "\\");
 }
 
 /**
@@ -89,21 +106,22 @@ export function indentedJson(raw) {
 export function written(raw, notation) {
   if (notation === "hex") return hexOf(raw);
   if (notation === "escaped") return escapedLines(raw);
-  const text = withBackslashes(raw);
-  return text === decoded(raw) ? text : null;
+  if (notation === "text") return plainText(raw);
+  return /(?<!\r)\n/.test(raw) ? null : plainText(raw.replaceAll("\r\n", "\n"));
 }
 
 /**
- * The reverse of `written`. Throws an Error for the user if the text doesn't fit the notation.
+ * The reverse of `written`. Throws a FieldError if the text doesn't fit the notation.
  * @param {string} text
  * @param {Notation} notation
  */
 export function parsed(text, notation) {
   if (notation === "text") return utf8Of(text);
+  if (notation === "crlf") return utf8Of(text.replaceAll("\n", "\r\n"));
   if (notation === "escaped") return unescaped(text);
   const digits = text.replace(/\s/g, "");
   if (digits.length % 2 === 1 || /[^0-9a-f]/i.test(digits))
-    throw new Error("Hex needs two digits from 0 to f for each byte.");
+    throw new FieldError("value", "Hex needs two digits from 0 to f for each byte.");
   return digits.replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16)));
 }
 
@@ -114,5 +132,13 @@ export function parsed(text, notation) {
  */
 export function notationFor(raw) {
   if (written(raw, "text") !== null) return "text";
+  if (written(raw, "crlf") !== null) return "crlf";
   return decoded(raw) === null ? "hex" : "escaped";
 }
+
+/**
+ * Whether the node can add to this value.
+ * @param {string} raw
+ */
+export const isWholeNumber = (raw) =>
+  /^(0|-?[1-9]\d{0,18})$/.test(raw) && BigInt.asIntN(64, BigInt(raw)) === BigInt(raw);

@@ -1,8 +1,8 @@
 // The Data page's controls for the scan of an index, and that scan's form in the address.
 
 import { mayMonitor } from "./caller.js";
-import { labelled, VERBATIM } from "./data_editor.js";
-import { html, update } from "./dom.js";
+import { html, setOptions, update } from "./dom.js";
+import { labelled, VERBATIM } from "./forms.js";
 
 /** @import {IndexQuery} from "./data_reads.js" */
 
@@ -51,6 +51,7 @@ export class IndexControls {
     this.#select.addEventListener("change", () =>
       onChoose(indexInAddress(new URLSearchParams({ index: this.#select.value }))),
     );
+    this.#order.addEventListener("change", () => this.#order.form?.requestSubmit());
     for (const element of this.elements) element.addEventListener("input", () => this.#label());
   }
 
@@ -75,7 +76,7 @@ export class IndexControls {
   offer(indexes) {
     const chosen = this.#name.value;
     const names = new Set(["", ...Object.keys(indexes), chosen]);
-    this.#select.replaceChildren(...[...names].map((name) => new Option(name || "(none)", name)));
+    setOptions(this.#select, [...names], "(none)");
     this.#select.value = chosen;
     this.#choice.toggleAttribute("hidden", mayMonitor() && names.size === 1);
     this.fields = Object.hasOwn(indexes, chosen) ? indexes[chosen].map((field) => field.split(":")[0]) : [];

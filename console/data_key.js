@@ -3,42 +3,26 @@
 import { mayWrite } from "./caller.js";
 import { confirmed } from "./confirm.js";
 import { shortKey } from "./data_bytes.js";
-import { Editor } from "./data_editor.js";
+import { Edit, writeProblem } from "./data_edit.js";
 import { readKey, repeat, watchKey } from "./data_reads.js";
-import { actionButton, stateView } from "./data_value.js";
+import { actionButton, expiryText, keepingText, stateView } from "./data_value.js";
 import * as writes from "./data_writes.js";
 import { attributeAt, html, update } from "./dom.js";
-import { RequestError } from "./request.js";
 
+/** @import {Write} from "./data_edit.js" */
 /** @import {Draft, Layout} from "./data_editor.js" */
 /** @import {KeyState, Place} from "./data_reads.js" */
 
-/**
- * @typedef {object} Edit
- * @property {Editor} editor
- * @property {(seen: KeyState, draft: Draft) => Promise<unknown>} save
- * @property {KeyState?} seen what the edit is based on. A watch never replaces it. A new key has none.
- * @property {boolean} hasConflict
- */
-
 const LWW_NOTE = "The last writer wins in this bucket. A write at the very moment of yours can be lost unnoticed.";
-const AFTER_CONFLICT = "Your text is kept. Save now writes it over what is shown above. Cancel leaves that as it is.";
-
-/** @param {unknown} error */
-function writeProblem(error) {
-  const { message } = /** @type {Error} */ (error);
-  if (error instanceof writes.Conflict) return `Conflict: ${message}`;
-  if (!(error instanceof RequestError)) return message;
-  if (!error.isOutcomeUnknown) return `Nothing was written: ${message}`;
-  return `The outcome is unknown: ${message}. The change may still take effect. Check the value before you repeat it.`;
-}
 
 export class KeyPanel {
   #title = /** @type {HTMLElement} */ (html("h2", { id: "data-key-title", tabindex: -1 }));
   #close = actionButton("close", "Close");
   #readProblem = html("p", { class: "problem", role: "status" });
   #body = html("div", { id: "data-state", class: "stack" });
-  #problem = html("p", { id: "data-problem", class: "problem", role: "alert" });
+  #problem = /** @type {HTMLElement} */ (
+    html("p", { id: "data-problem", class: "problem", role: "alert", tabindex: -1 })
+  );
   #outcome = html("p", { id: "data-outcome", role: "status" });
   root = html(
     "section",
@@ -88,8 +72,10 @@ export class KeyPanel {
   /** Asks before the user's text is dropped. A running write keeps the panel, so that its outcome is seen. */
   async mayLeave() {
     if (this.#isWriting) return false;
-    if (!this.#edit?.editor.isChanged) return true;
-    const text = "What you have typed is not saved.";
+    if (!this.#edit?.editor.isChanged && !this.#edit?.isInDoubt) return true;
+    const text = this.#edit.isInDoubt
+      ? "Your last Save may still take effect. Check the value afterwards."
+      : "What you have typed is not saved.";
     return confirmed({ title: "Discard your changes?", text, action: "Discard", refusal: "Keep editing" });
   }
 
@@ -107,15 +93,17 @@ export class KeyPanel {
   /** @param {Place} start Its key is the beginning of the new key. */
   create({ bucket, key }) {
     this.open({ bucket, key: "" });
-    this.#begin({ title: "New key", key, value: "", expiry: "As the bucket says" }, async (_, draft) => {
+    this.#begin({ title: "New key", key, value: "", expiry: "As the bucket says" }, async (_, draft, askToRepeat) => {
       const place = { bucket, key: draft.key };
-      await writes.createKey(place, draft);
+      await writes.createKey({ ...place, askToRepeat }, draft);
       this.open(place);
     });
   }
 
   focus() {
     this.#title.focus();
+    // On a phone, the panel lies below the list.
+    if (this.root.getBoundingClientRect().top > innerHeight / 2) this.root.scrollIntoView({ block: "nearest" });
   }
 
   /** @param {boolean} isPaused */
@@ -143,6 +131,11 @@ export class KeyPanel {
       update(this.#readProblem, `${this.#state ? "This may be outdated" : "The key can't be read"}: ${message}`);
     };
     void repeat(step, onFailure, signal);
+    const countdown = setInterval(() => {
+      const expiry = this.#body.querySelector("#data-expiry");
+      if (expiry && this.#state) update(expiry, expiryText(this.#state));
+    }, 1000);
+    signal.addEventListener("abort", () => clearInterval(countdown));
   }
 
   /** @param {KeyState} state */
@@ -186,10 +179,9 @@ export class KeyPanel {
     edit.editor.focus();
   }
 
-  /** @type {(layout: Layout, save: Edit["save"]) => void} */
-  #begin(layout, save) {
-    const editor = new Editor({ ...layout, note: this.isLww ? LWW_NOTE : layout.note });
-    this.#setEdit({ editor, save, seen: this.#state, hasConflict: false });
+  /** @type {(layout: Layout, write: Write) => void} */
+  #begin(layout, write) {
+    this.#setEdit(new Edit({ ...layout, note: this.isLww ? LWW_NOTE : layout.note }, this.#state, write));
   }
 
   /**
@@ -208,59 +200,50 @@ export class KeyPanel {
     if (action === "delete") return this.#remove(place, state, null);
     if (action === "remove") return this.#remove(place, state, index);
     if (action !== "take") return this.#beginChange(action, place, state, index);
-    if (!(await this.mayLeave())) return;
+    if (this.#edit?.isInDoubt || !(await this.mayLeave())) return;
     this.#edit?.editor.setValue(state.values[index]);
     this.#edit?.editor.focus();
   }
 
   /** @type {(action: string, place: Place, state: KeyState, index: number) => void} */
   #beginChange(action, place, state, index) {
-    const expiry = "Keep as it is";
+    /** @type {(layout: Layout, write: (at: writes.Place, seen: KeyState, draft: Draft) => Promise<void>) => void} */
+    const begin = (layout, write) =>
+      this.#begin(layout, (seen, draft, askToRepeat) => write({ ...place, askToRepeat }, seen, draft));
+    const expiry = keepingText(state) ?? "";
     if (action === "edit") {
       const merge = { title: "Merge the siblings", note: "This value replaces all siblings. It starts as the first." };
       const layout = { title: "Edit the value", value: state.values[0], expiry, ...(state.values.length > 1 && merge) };
-      this.#begin(layout, (seen, draft) => writes.saveValue(place, seen, draft));
+      begin(layout, writes.saveValue);
     } else if (action === "increment") {
-      this.#begin({ title: "Add to the counter", amount: true }, (_, { amount }) => writes.increment(place, amount));
+      begin({ title: "Add to the counter", amount: true }, (at, seen, { amount }) =>
+        writes.increment(at, seen, amount),
+      );
     } else if (action === "expire") {
-      this.#begin({ title: "Change the expiry", expiry }, async (seen, { ttl }) => {
-        if (ttl !== null) await writes.changeExpiry(place, seen, ttl);
+      begin({ title: "Change the expiry", expiry }, async (at, seen, { ttl }) => {
+        if (ttl !== null) await writes.changeExpiry(at, seen, ttl);
       });
     } else if (action === "edit-field") {
       const [name, value] = [...state.entries][index];
-      this.#begin({ title: `Edit the field ${shortKey(name)}`, value }, (seen, draft) =>
-        writes.changeField(place, seen, { name, value: draft.value }),
+      begin({ title: `Edit the field ${shortKey(name)}`, value }, (at, seen, draft) =>
+        writes.changeField(at, seen, { name, value: draft.value }),
       );
     } else if (state.type === "set") {
-      this.#begin({ title: "Add a member", name: "Member" }, (_, { name }) => writes.changeMember(place, "sadd", name));
+      begin({ title: "Add a member", name: "Member" }, (at, seen, { name }) =>
+        writes.changeMember(at, seen, { op: "sadd", name }),
+      );
     } else {
-      this.#begin({ title: "Add a field", name: "Field", value: "" }, (seen, draft) => {
-        if (state.entries.has(draft.name)) throw new Error("The hash already has this field.");
-        return writes.changeField(place, seen, draft);
+      begin({ title: "Add a field", name: "Field", value: "" }, (at, seen, draft) => {
+        if (seen.entries.has(draft.name)) throw writes.fieldExists();
+        return writes.changeField(at, seen, draft);
       });
     }
   }
 
   /** @param {Edit} edit */
   async #save(edit) {
-    const broken = edit.editor.brokenJson();
-    if (broken !== null) {
-      const text = `The value was valid JSON, and your text is not. ${broken}.`;
-      if (!(await confirmed({ title: "Save invalid JSON?", text, action: "Save", refusal: "Keep editing" }))) return;
-    }
-    const text = "Your text will replace what somebody else has written, which the page shows above the form.";
-    if (edit.hasConflict && !(await confirmed({ title: "Save over the other change?", text, action: "Save" }))) return;
-    edit.editor.showProblem("");
-    edit.editor.setLocked(true);
-    const error = await this.#write(() => edit.save(/** @type {KeyState} */ (edit.seen), edit.editor.draft()));
-    edit.editor.setLocked(false);
-    if (error === null) return this.#finish("Saved.");
-    const problem = writeProblem(error);
-    if (!(error instanceof writes.Conflict)) return edit.editor.showProblem(problem);
-    if (edit.seen === null) return edit.editor.showProblem(`${problem} Your text is kept. Save it under another key.`);
-    Object.assign(edit, { seen: error.present, hasConflict: true });
-    this.#show(error.present);
-    edit.editor.showProblem(`${problem} ${AFTER_CONFLICT}`);
+    const panel = { setWriting: this.#setWriting.bind(this), show: this.#show.bind(this) };
+    if (await edit.save(panel)) await this.#finish("Saved.");
   }
 
   /**
@@ -275,41 +258,34 @@ export class KeyPanel {
     const text = `${shortKey(name ?? place.key)} will be deleted${siblings}. This can't be undone.`;
     if (!(await confirmed({ title: `Delete this ${what}?`, text, action: "Delete" }))) return;
     this.#setEdit(null);
-    const error = await this.#write(() => {
-      if (name === null) return writes.deleteKey(place, seen);
-      if (seen.type === "set") return writes.changeMember(place, "srem", name);
-      return writes.changeField(place, seen, { name, value: null });
-    });
-    if (error === null) this.#finish("Deleted.");
-    else {
-      const next = error instanceof writes.Conflict ? " Check the value above before you delete again." : "";
-      update(this.#problem, writeProblem(error) + next);
+    this.#setWriting(true);
+    try {
+      if (name === null) await writes.deleteKey(place, seen);
+      else if (seen.type === "set") await writes.changeMember(place, seen, { op: "srem", name });
+      else await writes.changeField(place, seen, { name, value: null });
+    } catch (error) {
+      this.#setWriting(false);
+      update(this.#problem, `${writeProblem(/** @type {Error} */ (error))} Check the value before you delete again.`);
+      return this.#problem.focus();
     }
+    await this.#finish("Deleted.");
+  }
+
+  /** @param {boolean} isWriting */
+  #setWriting(isWriting) {
+    this.#isWriting = isWriting;
+    update(this.#outcome, isWriting && "Writing…");
   }
 
   /**
-   * Returns the error, or null. After a success, the panel has the new state before it takes another action.
-   * @param {() => Promise<unknown>} write
+   * Ends a write. The panel has the new state before it takes another action.
+   * @param {string} outcome
    */
-  async #write(write) {
-    this.#isWriting = true;
-    update(this.#outcome, "Writing…");
-    try {
-      await write();
-      this.#watch.abort();
-      if (this.place) await readKey(this.place).then(this.#show.bind(this), () => (this.#state = null));
-      this.#restartWatch();
-      return null;
-    } catch (error) {
-      return error;
-    } finally {
-      this.#isWriting = false;
-      update(this.#outcome);
-    }
-  }
-
-  /** @param {string} outcome */
-  #finish(outcome) {
+  async #finish(outcome) {
+    this.#watch.abort();
+    if (this.place) await readKey(this.place).then(this.#show.bind(this), () => (this.#state = null));
+    this.#restartWatch();
+    this.#setWriting(false);
     this.#setEdit(null);
     const hasSiblings = (this.#state?.values.length ?? 0) > 1;
     update(this.#outcome, hasSiblings ? "Saved, but somebody else wrote the key too. All values are kept." : outcome);

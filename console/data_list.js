@@ -47,8 +47,11 @@ export class KeyList {
   #run = new AbortController();
   #isPaused = true;
 
-  /** @param {(key: string) => void} onChoose */
-  constructor(onChoose) {
+  /**
+   * @param {(key: string) => void} onChoose
+   * @param {() => void} onFollow The user has turned following on or off.
+   */
+  constructor(onChoose, onFollow) {
     this.#list.addEventListener("click", (event) => {
       for (const [key, button] of this.#buttons)
         if (event.composedPath().includes(button.parentElement ?? button)) onChoose(key);
@@ -61,14 +64,22 @@ export class KeyList {
       else return;
       this.#list.scrollTop = 0;
       this.reload();
+      if (action === "follow") onFollow();
     });
   }
 
-  /** @param {Range} range */
-  show(range) {
+  get isFollowing() {
+    return this.#live !== null;
+  }
+
+  /**
+   * @param {Range} range
+   * @param {boolean} follows
+   */
+  show(range, follows) {
     this.#range = range;
     this.#cursors = [];
-    this.#live = null;
+    this.#live = follows ? new LiveGroup(range) : null;
     this.#showKeys([]);
     this.reload();
   }

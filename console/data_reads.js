@@ -1,7 +1,6 @@
 // The Data page's gets, scans and waits. Keys and values are strings with one character for each byte.
 
-import { decoded, parsed } from "./data_bytes.js";
-import { escaped } from "./format.js";
+import { decoded, parsed, shownText } from "./data_bytes.js";
 import { request, RequestError, requestJson } from "./request.js";
 
 /** @typedef {{bucket: string, key: string}} Place */
@@ -16,10 +15,16 @@ import { request, RequestError, requestJson } from "./request.js";
  * @property {number} entryCount
  * @property {string} context
  * @property {number?} revision Only a consistent bucket has revisions.
- * @property {number?} expiresMs
+ * @property {number?} expiresMs of the sibling that expires first
+ * @property {number?} lastExpiresMs of the one that expires last, which a merge keeps
  */
 
 export const VALUE_BYTES_MAX = 64 * 1024;
+export const ENTRIES_SHOWN_MAX = 1000;
+// A hash or set is read whole if its entries are so large that fewer of them fit.
+const ENTRIES_BYTES_MAX = 16 * 1024 * 1024;
+// Proxies refuse a URL of more than 8 KiB, so a longer key goes into the body of a batch.
+const URL_KEY_BYTES_MAX = 4096;
 // The node answers within its own limit of 5 s, and that answer says more than a broken connection.
 export const TIMEOUT_MS = 8000;
 const WAIT_S = 15;
@@ -46,37 +51,75 @@ export function entriesOf({ fields_b64 = {}, members_b64 = [] }) {
   return new Map(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
+/** @param {Place} place */
+export const fitsUrl = ({ key }) => key.length <= URL_KEY_BYTES_MAX;
+
+/**
+ * Runs one operation on a key that does not fit into a URL, and returns its result.
+ * @param {Place} place
+ * @param {{op: string} & Record<string, unknown>} operation
+ * @param {AbortSignal} [signal]
+ */
+export async function runInBatch({ bucket, key }, operation, signal) {
+  const options = { query: { bucket: bucket || null }, json: { ops: [{ ...operation, key_b64: btoa(key) }] } };
+  const [result] = (await requestJson("POST", "batch", { ...options, timeoutMs: TIMEOUT_MS, signal })).results;
+  if (result.error && result.error.code !== "NOT_FOUND") throw new RequestError(result.status, result.error);
+  return result;
+}
+
+/**
+ * Returns a get's document, with what its headers add.
+ * @type {(place: Place, valueBytes: number, signal?: AbortSignal) => Promise<any>}
+ */
+async function fetchKey(place, valueBytes, signal) {
+  if (!fitsUrl(place)) return runInBatch(place, { op: "get" }, signal);
+  const query = { ...queryOf(place), format: "json", value_bytes: valueBytes };
+  const response = await request("GET", "kv", { query, accept: [404], timeoutMs: TIMEOUT_MS, signal });
+  const body = await response.json();
+  if (!response.ok && body.error?.code !== "NOT_FOUND") throw new Error(`${location.host} answered 404`);
+  const lacksEntries = body.type && body.truncated && entriesOf(body).size < ENTRIES_SHOWN_MAX;
+  if (lacksEntries && valueBytes < ENTRIES_BYTES_MAX) return fetchKey(place, ENTRIES_BYTES_MAX, signal);
+  const { headers } = response;
+  const lastExpiresMs = Number(headers.get("Ringkv-Last-Expires-At")) || null;
+  return { context: headers.get("Ringkv-Context"), revision: headers.has("ETag") ? 0 : null, lastExpiresMs, ...body };
+}
+
 /**
  * @param {Place} place
  * @param {AbortSignal} [signal]
  * @returns {Promise<KeyState>}
  */
 export async function readKey(place, signal) {
-  const query = { ...queryOf(place), format: "json", value_bytes: VALUE_BYTES_MAX };
-  const response = await request("GET", "kv", { query, accept: [404], timeoutMs: TIMEOUT_MS, signal });
-  const body = await response.json();
-  if (!response.ok && body.error?.code !== "NOT_FOUND") throw new Error(`${location.host} answered 404`);
+  const body = await fetchKey(place, VALUE_BYTES_MAX, signal);
+  /** @type {string[]} */
+  const values = (body.values ?? []).map(atob);
+  const entries = entriesOf(body);
+  const expiresMs = body.expires_at ? Date.parse(body.expires_at) : null;
   return {
     type: body.type ?? "string",
-    values: (body.values ?? []).map(atob),
-    sizes: body.sizes ?? [],
-    isCut: body.truncated ?? false,
-    entries: entriesOf(body),
-    entryCount: body.entry_count ?? 0,
-    context: (body.context ?? response.headers.get("Ringkv-Context")) || "none",
-    revision: body.revision ?? (response.headers.has("ETag") ? 0 : null),
-    expiresMs: body.expires_at ? Date.parse(body.expires_at) : null,
+    values: values.map((value) => value.slice(0, VALUE_BYTES_MAX)),
+    sizes: body.sizes ?? values.map((value) => value.length),
+    isCut: body.truncated ?? (!body.type && values.some((value) => value.length > VALUE_BYTES_MAX)),
+    entries,
+    entryCount: body.entry_count ?? entries.size,
+    context: body.context || "none",
+    revision: body.revision ?? null,
+    expiresMs,
+    // A batch does not tell it, so a merge there keeps no expiry.
+    lastExpiresMs: values.length > 1 ? (body.lastExpiresMs ?? null) : expiresMs,
   };
 }
 
 /**
- * Returns the cursor of the key's state once it differs from `after`, or `after` when the wait is over.
+ * Returns the cursor of the key's state once it differs from `after`, or `after` when the wait is over. A key that
+ * does not fit into a URL can't be watched, so for that it only pauses.
  * @param {Place} place
  * @param {string?} after
  * @param {AbortSignal} signal
  * @returns {Promise<string>}
  */
 export async function watchKey(place, after, signal) {
+  if (!fitsUrl(place)) return new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MS, ""));
   const query = { ...queryOf(place), after, wait: `${WAIT_S}s`, value_bytes: 0 };
   const answer = await requestJson("GET", "watch", { query, timeoutMs: WAIT_S * 1000 + TIMEOUT_MS, signal });
   return answer.changed || after === null ? answer.after : after;
@@ -104,7 +147,7 @@ function indexQuery({ name, equal, from, until, reverse }) {
 export function previewOf({ type = "string", values = [], truncated }) {
   if (type !== "string") return `(${type})`;
   if (values.length > 1) return `(${values.length} siblings)`;
-  return escaped(atob(values[0] ?? "").replace(/[ \t\r\n]+/g, " ")) + (truncated ? "…" : "");
+  return shownText(atob(values[0] ?? "").replace(/[ \t\r\n]+/g, " "), truncated) + (truncated ? "…" : "");
 }
 
 /**
@@ -119,7 +162,7 @@ function previewOfFields({ values = [] }, fields) {
   if (values.length !== 1 || fields.length === 0) return null;
   try {
     const object = JSON.parse(decoded(atob(values[0])) ?? "", spelling);
-    return escaped(parsed(fields.map((field) => `${field}: ${object[field]}`).join(" · "), "text"));
+    return shownText(parsed(fields.map((field) => `${field}: ${object[field]}`).join(" · "), "text"));
   } catch {
     return null;
   }

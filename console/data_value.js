@@ -1,7 +1,7 @@
 // Draws the state of a key: its facts, its value or siblings, and the buttons that the token allows.
 
-import { decoded, escapedLines, hexDump, indentedJson, shortKey } from "./data_bytes.js";
-import { VALUE_BYTES_MAX } from "./data_reads.js";
+import { decoded, hexDump, indentedJson, isWholeNumber, shortKey, shownText } from "./data_bytes.js";
+import { ENTRIES_SHOWN_MAX, VALUE_BYTES_MAX } from "./data_reads.js";
 import { html } from "./dom.js";
 import { bytes, count, duration } from "./format.js";
 import { note, sign } from "./widgets.js";
@@ -17,7 +17,7 @@ import { note, sign } from "./widgets.js";
  */
 
 const VIEWS = { text: "Text", json: "JSON", hex: "Hex" };
-const ENTRIES_SHOWN_MAX = 1000;
+const ENTRY_BYTES_SHOWN_MAX = 2048;
 
 /** @type {(action: string, label: string, more?: Record<string, string | number>) => Element} */
 export const actionButton = (action, label, more) =>
@@ -27,23 +27,35 @@ export const actionButton = (action, label, more) =>
 const warning = (message) => html("p", {}, sign("warning"), message);
 
 /** @param {KeyState} state */
-const isCounter = ({ type, values }) =>
-  type === "string" && values.length === 1 && /^(0|-?[1-9]\d{0,18})$/.test(values[0]);
+const isCounter = ({ type, values }) => type === "string" && values.length === 1 && isWholeNumber(values[0]);
 
-/** @param {KeyState} state */
-function expiryText({ expiresMs }) {
+/** @param {number?} expiresMs */
+function momentText(expiresMs) {
   if (expiresMs === null) return "never";
   const time = new Date(expiresMs);
   if (Number.isNaN(time.getTime())) return "in the far future";
-  const left = duration(Math.max(0, expiresMs - Date.now()) / 1000);
-  return `${time.toISOString().replace("T", " ").slice(0, -5)} UTC, in ${left}`;
+  return `${time.toISOString().replace("T", " ").slice(0, -5)} UTC`;
 }
+
+/** @param {KeyState} state */
+export function expiryText({ expiresMs }) {
+  const moment = momentText(expiresMs);
+  if (expiresMs === null || !moment.endsWith("UTC")) return moment;
+  return `${moment}, in ${duration(Math.max(0, Math.ceil((expiresMs - Date.now()) / 1000)))}`;
+}
+
+/**
+ * Labels the editor's choice that keeps the expiry. Returns null if the key is gone.
+ * @param {KeyState} state
+ */
+export const keepingText = ({ values, lastExpiresMs }) =>
+  values.length === 0 ? null : `Keep: ${momentText(lastExpiresMs)}`;
 
 /** @param {KeyState} state */
 function facts(state) {
   const { type, values, sizes, revision } = state;
-  /** @type {(name: string, text: string) => Element} */
-  const fact = (name, text) => html("div", {}, html("dt", "muted", name), html("dd", {}, text));
+  /** @type {(name: string, text: string, id?: string) => Element} */
+  const fact = (name, text, id) => html("div", {}, html("dt", "muted", name), html("dd", { id }, text));
   return html(
     "dl",
     { id: "data-facts" },
@@ -51,7 +63,7 @@ function facts(state) {
     type === "string"
       ? fact("Size", bytes(sizes.reduce((sum, size) => sum + size)))
       : fact(type === "hash" ? "Fields" : "Members", count(state.entryCount)),
-    fact(values.length > 1 ? "First expiry" : "Expires", expiryText(state)),
+    fact(values.length > 1 ? "First expiry" : "Expires", expiryText(state), "data-expiry"),
     revision !== null && fact("Revision", String(revision)),
   );
 }
@@ -67,23 +79,30 @@ function bestView({ type, values, entries, isCut }) {
  * A value that is not JSON is shown as text in that view.
  * @param {string} raw
  * @param {string} view
+ * @param {boolean} isCut
  */
-const shown = (raw, view) =>
-  view === "hex" ? hexDump(raw) : (view === "json" && indentedJson(raw)) || escapedLines(raw);
+const shown = (raw, view, isCut) =>
+  view === "hex" ? hexDump(raw) : (view === "json" && indentedJson(raw)) || shownText(raw, isCut);
+
+/** @type {(raw: string, view: string) => string} */
+function shownEntry(raw, view) {
+  const isCut = raw.length > ENTRY_BYTES_SHOWN_MAX;
+  return shown(raw.slice(0, ENTRY_BYTES_SHOWN_MAX), view, isCut) + (isCut ? `… (${bytes(raw.length)})` : "");
+}
 
 /**
  * @param {KeyState} state
  * @param {string} view
  * @param {Display} display
  */
-function strings({ values, sizes }, view, { isMerging }) {
+function strings({ values, sizes, isCut }, view, { isMerging }) {
   const boxes = values.map((raw, i) => {
     const title = values.length > 1 ? `Sibling ${i + 1}` : "Value";
     return html(
       "div",
       "stack",
       values.length > 1 && html("h3", {}, `${title}, ${bytes(sizes[i])}`),
-      html("pre", { class: `mono ${view}`, tabindex: 0, role: "region", "aria-label": title }, shown(raw, view)),
+      html("pre", { class: `mono ${view}`, tabindex: 0, role: "region", "aria-label": title }, shown(raw, view, isCut)),
       raw === "" && note("The value is empty."),
       raw !== "" && view === "json" && indentedJson(raw) === null && note("This is not JSON, so it is shown as text."),
       isMerging && actionButton("take", `Start from sibling ${i + 1}`, { "data-index": i }),
@@ -106,8 +125,8 @@ function entryTable({ type, entries, entryCount }, view, { mayChange }) {
     return html(
       "tr",
       {},
-      html("th", { scope: "row", class: "mono" }, isHash ? escapedLines(name) : shown(name, view)),
-      isHash && html("td", "mono", shown(value, view)),
+      html("th", { scope: "row", class: "mono" }, shownEntry(name, isHash ? "text" : view)),
+      isHash && html("td", "mono", shownEntry(value, view)),
       mayChange && html("td", "data-buttons", isHash && button("edit-field", "Edit"), button("remove", "Remove")),
     );
   });

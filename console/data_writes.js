@@ -4,12 +4,15 @@
 // write still carries the context that the user has seen, so a write in between becomes a sibling.
 
 import { shortKey, toArray } from "./data_bytes.js";
-import { entriesOf, queryOf, readKey, TIMEOUT_MS, VALUE_BYTES_MAX } from "./data_reads.js";
-import { RequestError, requestJson } from "./request.js";
+import { sendOnce } from "./data_operations.js";
+import { entriesOf, fitsUrl, queryOf, readKey, runInBatch, TIMEOUT_MS, VALUE_BYTES_MAX } from "./data_reads.js";
+import { FieldError } from "./forms.js";
+import { RequestError } from "./request.js";
 
-/** @import {KeyState, Place} from "./data_reads.js" */
+/** @import {AskToRepeat} from "./data_operations.js" */
+/** @import {KeyState} from "./data_reads.js" */
+/** @typedef {import("./data_reads.js").Place & {askToRepeat?: AskToRepeat}} Place */
 
-const CHANGED = "Somebody else has changed this key since you read it, so nothing was written.";
 // An edit may move the expiry this far before a second write corrects it.
 const DRIFT_MS_MAX = 1000;
 // If the browser's clock is ahead, the value must still live until its expiry is corrected.
@@ -27,6 +30,17 @@ export class Conflict extends Error {
 }
 
 /**
+ * @param {KeyState} seen
+ * @param {KeyState} present
+ */
+function changed(seen, present) {
+  const hasExpired = seen.lastExpiresMs !== null && seen.lastExpiresMs <= Date.now();
+  const gone = hasExpired ? "This key has expired" : "This key has been deleted or has expired";
+  const what = present.values.length === 0 ? gone : "Somebody else has changed this key";
+  return new Conflict(`${what} since you read it, so nothing was written.`, present);
+}
+
+/**
  * A context can change while the key doesn't, so it counts only if a part of the value is unknown.
  * @param {KeyState} state
  */
@@ -40,44 +54,51 @@ export const contentOf = ({ type, values, entries, expiresMs, isCut, context }) 
 async function checkUnchanged(place, seen) {
   if (seen.revision !== null) return;
   const present = await readKey(place);
-  if (contentOf(present) !== contentOf(seen)) throw new Conflict(CHANGED, present);
+  if (contentOf(present) !== contentOf(seen)) throw changed(seen, present);
 }
 
 /**
  * @param {Place} place
+ * @param {KeyState} seen
  * @param {Promise<any>} write
  */
-const conditional = (place, write) =>
+const conditional = (place, seen, write) =>
   write.catch(async (error) => {
     const isFalse = error instanceof RequestError && error.code === "CONDITION_FAILED";
-    throw isFalse ? new Conflict(CHANGED, await readKey(place)) : error;
+    throw isFalse ? changed(seen, await readKey(place)) : error;
   });
 
 /**
  * @param {Place} place
  * @param {object[]} ops
- * @param {number?} revision the condition, if there is one
+ * @param {KeyState} [seen] Its revision is the condition, if it has one.
  */
-function sendUpdate(place, ops, revision = null) {
-  const json = { key_b64: btoa(place.key), ops, if_revision: revision ?? undefined };
-  const query = { bucket: place.bucket || null };
-  return conditional(place, requestJson("POST", "update", { query, json, timeoutMs: TIMEOUT_MS }));
+function sendUpdate(place, ops, seen) {
+  const json = { key_b64: btoa(place.key), ops, if_revision: seen?.revision ?? undefined };
+  const options = { query: { bucket: place.bucket || null }, json, timeoutMs: TIMEOUT_MS };
+  const update = sendOnce("POST", "update", options, place.askToRepeat);
+  return seen ? conditional(place, seen, update) : update;
 }
 
 /**
- * @param {"PUT" | "DELETE"} method
+ * Sends a put, or without a value a delete.
  * @param {Place} place
  * @param {KeyState} seen
  * @param {{value?: string, ttl?: string?}} content
  */
-function sendWrite(method, place, seen, { value, ttl }) {
+function sendWrite(place, seen, { value, ttl }) {
+  const method = value === undefined ? "DELETE" : "PUT";
+  if (!fitsUrl(place)) {
+    const put = value === undefined ? {} : { value_b64: btoa(value), ttl: ttl ?? undefined };
+    return conditional(place, seen, runInBatch(place, { op: method.toLowerCase(), context: seen.context, ...put }));
+  }
   const options = {
     query: { ...queryOf(place), ttl },
     headers: { "Ringkv-Context": seen.context },
     body: value === undefined ? undefined : toArray(value),
     timeoutMs: TIMEOUT_MS,
   };
-  return conditional(place, requestJson(method, "kv", options));
+  return conditional(place, seen, sendOnce(method, "kv", options, place.askToRepeat));
 }
 
 /**
@@ -88,7 +109,7 @@ function sendWrite(method, place, seen, { value, ttl }) {
 const readBack = async (place, seen) => (seen.revision === null ? readKey(place).catch(() => null) : null);
 
 /** @param {string?} ttl */
-const isNever = (ttl) => /^(0+[a-z]+)+$/.test(ttl ?? "");
+const expiryOperations = (ttl) => (ttl === null ? [] : [ttl === "never" ? { op: "persist" } : { op: "expire", ttl }]);
 
 /**
  * A put takes only a ttl, which depends on the browser's clock and can't say "never". This corrects the result.
@@ -111,25 +132,25 @@ async function correctExpiry(place, present, expiresMs) {
 /**
  * @param {Place} place
  * @param {KeyState} seen
- * @param {{value: string, ttl: string?}} draft A ttl of null keeps the expiry, and "0s" means never.
+ * @param {{value: string, ttl: string?}} draft A ttl of null keeps the expiry.
  */
 export async function saveValue(place, seen, { value, ttl }) {
   if (seen.isCut || seen.type !== "string")
     throw new Error(`The key now holds a ${seen.isCut ? "large value" : seen.type}, which this form can't replace.`);
   if (seen.revision !== null) {
-    const expiry = ttl === null ? { keep_ttl: seen.values.length > 0 } : { ttl };
-    await sendUpdate(place, [{ op: "set", value_b64: btoa(value), ...expiry }], seen.revision);
+    const set = { op: "set", value_b64: btoa(value), keep_ttl: seen.values.length > 0 };
+    await sendUpdate(place, [set, ...expiryOperations(ttl)], seen);
     return;
   }
   await checkUnchanged(place, seen);
   const keepsExpiry = ttl === null && seen.values.length > 0;
-  const keptMs = keepsExpiry ? seen.expiresMs : null;
+  const keptMs = keepsExpiry ? seen.lastExpiresMs : null;
   const remaining = keptMs === null ? null : `${Math.max(keptMs - Date.now(), KEPT_TTL_MS_MIN)}ms`;
-  await sendWrite("PUT", place, seen, { value, ttl: isNever(ttl) ? null : (ttl ?? remaining) });
+  await sendWrite(place, seen, { value, ttl: ttl === "never" ? null : (ttl ?? remaining) });
   const present = await readBack(place, seen);
   if (present?.values.length && !present.values.includes(value.slice(0, VALUE_BYTES_MAX)))
     throw new Conflict("Your value was written, but another write has replaced it.", present);
-  if (keepsExpiry || isNever(ttl)) await correctExpiry(place, present, keptMs);
+  if (keepsExpiry || ttl === "never") await correctExpiry(place, present, keptMs);
 }
 
 /**
@@ -138,32 +159,33 @@ export async function saveValue(place, seen, { value, ttl }) {
  */
 export async function deleteKey(place, seen) {
   await checkUnchanged(place, seen);
-  await sendWrite("DELETE", place, seen, {});
+  await sendWrite(place, seen, {});
   const present = await readBack(place, seen);
   if (present?.values.length) throw new Conflict("Somebody else wrote this key meanwhile. That value stays.", present);
 }
 
 /**
- * An update would replace all siblings, also those that the user has not seen.
+ * An update would create a key that is gone, without its expiry. It would also replace siblings that the user has not
+ * seen.
  * @param {Place} place
+ * @param {KeyState} seen
  */
-async function readWithoutSiblings(place) {
+async function readForUpdate(place, seen) {
   const present = await readKey(place);
+  if (present.values.length === 0) throw changed(seen, present);
   if (present.values.length > 1) throw new Error("The key has siblings now. Merge them first.");
   return present;
 }
 
 /**
  * @param {Place} place
+ * @param {KeyState} seen
  * @param {string} amount a decimal number, which may have more digits than a JavaScript number
  */
-export async function increment(place, amount) {
-  await readWithoutSiblings(place);
+export async function increment(place, seen, amount) {
+  await readForUpdate(place, seen);
   await sendUpdate(place, [{ op: "incr", by: amount }]);
 }
-
-/** @param {string} ttl */
-const expiryOperation = (ttl) => (isNever(ttl) ? { op: "persist" } : { op: "expire", ttl });
 
 /**
  * @param {Place} place
@@ -171,19 +193,23 @@ const expiryOperation = (ttl) => (isNever(ttl) ? { op: "persist" } : { op: "expi
  * @param {string} ttl
  */
 export async function changeExpiry(place, seen, ttl) {
-  const present = await readWithoutSiblings(place);
-  if (present.values.length === 0) throw new Error("The key no longer exists.");
-  if (present.expiresMs !== seen.expiresMs) throw new Conflict(CHANGED, present);
-  await sendUpdate(place, [expiryOperation(ttl)], present.revision);
+  const present = await readForUpdate(place, seen);
+  if (present.expiresMs !== seen.expiresMs) throw changed(seen, present);
+  await sendUpdate(place, expiryOperations(ttl), present);
 }
 
 /**
- * Adds a member to a set, or removes one. These operations merge with concurrent ones, so they need no check.
+ * Adds a member to a set, or removes one. These operations merge with concurrent ones, so they have no condition.
  * @param {Place} place
- * @param {"sadd" | "srem"} op
- * @param {string} member
+ * @param {KeyState} seen
+ * @param {{op: "sadd" | "srem", name: string}} change
  */
-export const changeMember = (place, op, member) => sendUpdate(place, [{ op, member_b64: btoa(member) }]);
+export async function changeMember(place, seen, { op, name }) {
+  if (op === "sadd") await readForUpdate(place, seen);
+  await sendUpdate(place, [{ op, member_b64: btoa(name) }]);
+}
+
+export const fieldExists = () => new FieldError("field", "The hash already has this field.");
 
 /**
  * Sets or removes one field of a hash. Changes of other fields are no conflict.
@@ -194,7 +220,7 @@ export const changeMember = (place, op, member) => sendUpdate(place, [{ op, memb
 export async function changeField(place, seen, { name, value }) {
   const before = seen.entries.get(name);
   const present = await readKey(place);
-  if (present.entries.get(name) !== before) throw new Conflict(CHANGED, present);
+  if (present.values.length === 0 || present.entries.get(name) !== before) throw changed(seen, present);
   const field_b64 = btoa(name);
   const change =
     value === null
@@ -202,8 +228,8 @@ export async function changeField(place, seen, { name, value }) {
       : { op: "hset", field_b64, value_b64: btoa(value), if_absent: before === undefined };
   // Without a condition, only a read in the same update shows what it has replaced. That read can't be cut off.
   const readsFirst = before !== undefined && present.revision === null && !present.isCut;
-  const answer = await sendUpdate(place, readsFirst ? [{ op: "read" }, change] : [change], present.revision);
-  if (before === undefined && answer.results[0] === "0") throw new Error("The hash already has this field.");
+  const answer = await sendUpdate(place, readsFirst ? [{ op: "read" }, change] : [change], present);
+  if (before === undefined && answer.results[0] === "0") throw fieldExists();
   const replaced = readsFirst ? entriesOf(answer.values?.[0] ?? {}).get(name) : before;
   if (replaced === undefined || replaced === before) return;
   const message = `Your change has replaced a value that somebody else had just written: ${shortKey(replaced)}`;
@@ -217,12 +243,12 @@ export async function changeField(place, seen, { name, value }) {
  */
 export async function createKey(place, { type, name, value, ttl }) {
   const seen = await readKey(place);
-  if (seen.values.length > 0) throw new Error("This key exists already, so nothing was written.");
+  if (seen.values.length > 0) throw new FieldError("key", "This key exists already, so nothing was written.");
   if (type === "string") return saveValue(place, seen, { value, ttl });
   const first =
     type === "set"
       ? { op: "sadd", member_b64: btoa(name) }
       : { op: "hset", field_b64: btoa(name), value_b64: btoa(value), if_absent: true };
-  const answer = await sendUpdate(place, ttl === null ? [first] : [first, expiryOperation(ttl)], seen.revision);
+  const answer = await sendUpdate(place, [first, ...expiryOperations(ttl)], seen);
   if (answer.results[0] === "0") throw new Error("Somebody else has just created this key with the same entry.");
 }

@@ -119,6 +119,7 @@
  * @property {number} taken_in bytes in the last second
  * @property {string?} paused
  * @property {number} to_take_over
+ * @property {number} to_refill
  * @property {number} taken_over
  * @property {Transfer[]} transfers
  * @property {IndexProgress[]} [indexes]
@@ -271,6 +272,7 @@
  * @property {string} code
  * @property {string?} address
  * @property {string?} last_owner
+ * @property {string?} reason
  * @property {boolean} key_hidden
  * @property {boolean} failed
  */

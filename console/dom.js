@@ -52,6 +52,22 @@ export function attributeAt(event, name) {
  * @param {Child[]} children
  */
 export function update(parent, ...children) {
+  const focused = parent.contains(document.activeElement) ? document.activeElement : null;
+  const name = focused && nameOf(focused);
+  updateChildren(parent, children);
+  if (!name || (focused.isConnected && nameOf(focused) === name)) return;
+  const moved = [...parent.querySelectorAll(focused.tagName)].find((element) => nameOf(element) === name);
+  if (moved instanceof HTMLElement) moved.focus({ preventScroll: true });
+}
+
+/**
+ * The focus follows a control with this name when rows come or go above it.
+ * @param {Element} control
+ */
+const nameOf = (control) => control.getAttribute("aria-label") ?? control.getAttribute("href");
+
+/** @type {(parent: Element, children: Child[]) => void} */
+function updateChildren(parent, children) {
   const present = [...parent.childNodes];
   const wanted = nodesOf(children);
   wanted.forEach((node, i) => {
@@ -75,5 +91,17 @@ function updateElement(old, wanted) {
   for (const { name, value } of wanted.attributes) {
     if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   }
-  update(old, ...wanted.childNodes);
+  updateChildren(old, [...wanted.childNodes]);
+}
+
+/**
+ * Leaves the options alone if they are the same, because a change would close the open list.
+ * @param {HTMLSelectElement} select
+ * @param {string[]} values
+ * @param {string} emptyLabel stands for the empty value
+ */
+export function setOptions(select, values, emptyLabel) {
+  if (JSON.stringify([...select.options].map(({ value }) => value)) === JSON.stringify(values)) return;
+  const chosen = select.value;
+  select.replaceChildren(...values.map((value) => new Option(value || emptyLabel, value, false, value === chosen)));
 }

@@ -1,7 +1,8 @@
 // The form that explains a key: its place on the ring, each replica's versions, and what a read would answer.
 
 import { fetchExplanation } from "./api.js";
-import { byId, html, update } from "./dom.js";
+import { mayRead } from "./caller.js";
+import { byId, html, setOptions, update } from "./dom.js";
 import { bytes, count, escaped, readable, unescaped } from "./format.js";
 import { note, sign, swatch } from "./widgets.js";
 
@@ -113,9 +114,14 @@ export class ExplainPanel {
   #buckets = null;
   #questions = 0;
 
-  /** @param {(explanation: Explanation?) => void} onAnswer gets null if the request has failed */
+  /** @param {(explanation: Explanation?) => void} onAnswer gets null if no answer is shown any more */
   constructor(onAnswer) {
     this.#onAnswer = onAnswer;
+    this.#bucket.addEventListener("change", () => {
+      this.#questions++;
+      update(byId("explanation"));
+      onAnswer(null);
+    });
     byId("explain-form").addEventListener("submit", (event) => {
       event.preventDefault();
       void this.#ask();
@@ -127,11 +133,11 @@ export class ExplainPanel {
    * @param {Palette} palette
    */
   show({ buckets }, palette) {
-    if (buckets !== null && buckets !== this.#buckets) {
-      const chosen = this.#bucket.value;
-      this.#bucket.replaceChildren(
-        ...buckets.map(({ name }) => new Option(name || "default bucket", name, false, name === chosen)),
-      );
+    if (buckets !== null) {
+      const names = buckets.map(({ name }) => name).filter(mayRead);
+      setOptions(this.#bucket, names, "default bucket");
+      byId("explain-form").hidden = byId("explanation").hidden = names.length === 0;
+      byId("explain-refused").hidden = names.length > 0;
       this.#buckets = buckets;
     }
     // An explanation is not fetched again, but its colours must follow those of the ring.

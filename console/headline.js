@@ -10,15 +10,22 @@ import { definitions, sign, withCode } from "./widgets.js";
 /** @import {Snapshot, Status} from "./documents.js" */
 /** @import {Verdict} from "./verdict.js" */
 
+const DETAILS_SHOWN_MAX = 3;
+
 /** @type {string} */
 let announcedTone = "";
 
 /** @param {Verdict} verdict */
 function showVerdict({ tone, sentence, details }) {
+  /** @param {string[]} lines */
+  const list = (lines) => html("ul", {}, ...lines.map((line) => html("li", {}, ...withCode(line))));
+  const more = details.length > DETAILS_SHOWN_MAX + 1 ? details.slice(DETAILS_SHOWN_MAX) : [];
+  const open = byId("headline").querySelector("details")?.open && "open";
   update(
     byId("headline"),
     html("h1", {}, sign(tone), html("span", {}, sentence)),
-    html("ul", {}, ...details.map((detail) => html("li", {}, ...withCode(detail)))),
+    list(details.slice(0, details.length - more.length)),
+    more.length > 0 && html("details", { open }, html("summary", {}, `${more.length} more`), list(more)),
   );
   document.title = `${sentence} · ringkv`;
   // The sentence may contain a running time, which a screen reader should not read out on every refresh.
@@ -62,12 +69,13 @@ export function showHeadline(snapshot) {
 
 /**
  * Greys the figures, and replaces the verdict, which may no longer hold.
- * @param {string} reason
+ * @param {string?} reason why the last refresh has failed, or null if none has
  * @param {number?} ageSeconds of the figures, or null if there have never been any
  */
 export function showOutdated(reason, ageSeconds) {
   const age = ageSeconds === null ? null : duration(Math.max(1, Math.round(ageSeconds)));
   document.body.classList.add("stale");
+  if (reason === null) return showVerdict({ tone: "unknown", sentence: "Fetching new figures", details: [] });
   showVerdict({
     tone: "unknown",
     sentence: age === null ? "This node has not reported on the cluster yet" : `These figures are ${age} old`,

@@ -2,7 +2,7 @@
 
 import { getOrNull } from "./api.js";
 import { BucketsPage } from "./buckets.js";
-import { loadCaller, mayMonitor, mayReadSomeBucket } from "./caller.js";
+import { hasEarlierRoles, loadCaller, mayMonitor, mayReadSomeBucket } from "./caller.js";
 import { ClusterPage } from "./cluster.js";
 import { DataPage } from "./data.js";
 import { byId } from "./dom.js";
@@ -21,7 +21,7 @@ const routes = () => [
     path: /^\/$/,
     title: "Cluster",
     link: "#/",
-    isAllowed: mayMonitor(),
+    isAllowed: mayMonitor,
     root: byId("cluster-page"),
     create: () => new ClusterPage(),
   },
@@ -29,7 +29,7 @@ const routes = () => [
     path: /^\/data$/,
     title: "Data",
     link: "#/data",
-    isAllowed: mayReadSomeBucket(),
+    isAllowed: mayReadSomeBucket,
     root: byId("data-page"),
     create: () => new DataPage(byId("data-page")),
   },
@@ -37,7 +37,7 @@ const routes = () => [
     path: /^\/buckets$/,
     title: "Buckets",
     link: "#/buckets",
-    isAllowed: mayMonitor(),
+    isAllowed: mayMonitor,
     root: byId("buckets-page"),
     create: () => new BucketsPage(byId("buckets-page")),
   },
@@ -45,14 +45,14 @@ const routes = () => [
     path: /^\/slow$/,
     title: "Slow",
     link: "#/slow",
-    isAllowed: mayMonitor(),
+    isAllowed: mayMonitor,
     root: byId("slow-page"),
     create: () => new SlowPage(byId("slow-page")),
   },
   {
     path: /^\/node\/(?<name>[\w.-]+)$/,
     title: "Node",
-    isAllowed: mayMonitor(),
+    isAllowed: mayMonitor,
     root: byId("node-page"),
     create: () => new NodePage(byId("node-page")),
   },
@@ -86,5 +86,5 @@ document.addEventListener("loginrequired", () => {
   start.stop();
   hideFailure();
 });
-setUpLogin();
+setUpLogin(hasEarlierRoles);
 start.start();

@@ -5,6 +5,9 @@ import { askForLogin, storedToken } from "./login.js";
 // A node waits one second for the other members, so a longer silence means that the node itself is stuck.
 const TIMEOUT_MS = 4000;
 
+/** The run of the node that has answered last, which an operation id names. */
+export let latestBoot = "";
+
 /** A request that has failed. Its message is meant for the user. */
 export class RequestError extends Error {
   /**
@@ -45,7 +48,7 @@ function unanswered(method, { signal }) {
 }
 
 /**
- * Rejects with a RequestError. If the node refuses the token, the login form replaces the page as well.
+ * Rejects with a RequestError. If the node refuses the token, the login form covers the page as well.
  * @param {string} method
  * @param {string} path relative to /v1/
  * @param {Options} options
@@ -69,6 +72,7 @@ export async function request(method, path, options = {}) {
     cache: "no-store",
     signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
   }).catch(() => Promise.reject(unanswered(method, options)));
+  latestBoot = response.headers.get("Ringkv-Boot") ?? latestBoot;
   if (response.ok || accept.includes(response.status)) return response;
   // A proxy's error page is not JSON, and does not say whether the node got the request.
   const body = await response.json().catch(() => null);

@@ -13,7 +13,7 @@ import { isAskingForLogin } from "./login.js";
  * @property {RegExp} path Its named groups are added to the parameters.
  * @property {string} title A page may replace it when it is shown.
  * @property {string} [link] its address, if the navigation lists it
- * @property {boolean} isAllowed by the token's roles
+ * @property {() => boolean} isAllowed by the token's roles
  * @property {HTMLElement} root
  * @property {() => Page} create
  */
@@ -23,7 +23,7 @@ function closeDialogs() {
 }
 
 export class Router {
-  #routes;
+  #allRoutes;
   /** @type {Map<Route, Page>} the pages that have been shown */
   #pages = new Map();
   /** @type {Route?} */
@@ -33,10 +33,15 @@ export class Router {
 
   /** @param {Route[]} routes The first allowed one stands in for an address that is unknown or not allowed. */
   constructor(routes) {
-    this.#routes = routes.filter((route) => route.isAllowed);
+    this.#allRoutes = routes;
     addEventListener("hashchange", () => this.#follow());
     document.addEventListener("loginrequired", () => this.#hide());
+    document.addEventListener("loggedin", () => this.#follow());
     this.#follow();
+  }
+
+  get #routes() {
+    return this.#allRoutes.filter((route) => route.isAllowed());
   }
 
   #hide() {
@@ -60,7 +65,7 @@ export class Router {
     }
     const parameters = new URLSearchParams(query.join("?"));
     for (const [name, value] of Object.entries(route.path.exec(path)?.groups ?? {})) parameters.set(name, value);
-    if (path !== this.#path) this.#enter(route, this.#path === null);
+    if (path !== this.#path || this.#shown === null) this.#enter(route, this.#path === null);
     this.#path = path;
     const page = this.#pages.get(route) ?? route.create();
     this.#pages.set(route, page);

@@ -1,7 +1,7 @@
 // The page of slow and failed requests, with the clients and buckets that have the most of them.
 
 import { html, update } from "./dom.js";
-import { UNKNOWN, bytes, count, escaped, latency, listed } from "./format.js";
+import { UNKNOWN, bytes, count, escaped, latency, listed, readable } from "./format.js";
 import { Poller } from "./poller.js";
 import { requestJson } from "./request.js";
 import { cardTable, nodeLink, note, panel, sign } from "./widgets.js";
@@ -14,14 +14,24 @@ const KEPT_MS_PER_ENTRY = 1;
 const NAMES = ["Time", "Node", "Client", "Request", "Bucket", "Result", "Last owner"];
 const FIGURES = ["Total", "Queue", "Forward", "Read", "Write"];
 
+/**
+ * The page's address with one more filter.
+ * @type {(filter: string, value: string) => string}
+ */
+function narrowed(filter, value) {
+  const parameters = new URLSearchParams(location.hash.split("?")[1]);
+  parameters.set(filter, value);
+  return `#/slow?${parameters}`;
+}
+
 /** @param {string} name */
-const clientLink = (name) => html("a", { href: `#/slow?${new URLSearchParams({ client: name })}` }, name);
+const clientLink = (name) => html("a", { href: narrowed("client", name) }, name);
 
 /** @param {string} name A refused request may name any bytes. */
 const bucketText = (name) => escaped(String.fromCharCode(...new TextEncoder().encode(name))) || "(default)";
 
 /** @param {string} name */
-const bucketLink = (name) => html("a", { href: `#/slow?${new URLSearchParams({ bucket: name })}` }, bucketText(name));
+const bucketLink = (name) => html("a", { href: narrowed("bucket", name) }, bucketText(name));
 
 /** @param {SlowRequest} request */
 function requestRow(request) {
@@ -37,7 +47,13 @@ function requestRow(request) {
     html("span", { title: request.address }, clientLink(request.client), html("span", "muted", ` ${request.port}`)),
     html("span", { class: "request", title: bytes(request.bytes) }, `${request.operation} `, key),
     bucketLink(request.bucket),
-    html("span", {}, sign(request.failed ? "bad" : "warning"), request.code === "OK" ? "slow" : request.code),
+    html(
+      "span",
+      {},
+      sign(request.failed ? "bad" : "warning"),
+      request.code === "OK" ? "slow" : request.code,
+      request.reason && html("span", "reason muted", readable(request.reason)),
+    ),
     request.last_owner ? nodeLink(request.last_owner) : UNKNOWN,
     latency(request.total_us),
     ...stages.map((us) => (us === longest ? html("strong", {}, latency(us)) : us ? latency(us) : UNKNOWN)),
@@ -104,6 +120,7 @@ export class SlowPage {
     this.#client = parameters.get("client");
     this.#bucket = parameters.get("bucket");
     this.#kept = null;
+    this.#figures.classList.add("stale");
     this.#poller.start();
   }
 
@@ -134,7 +151,9 @@ export class SlowPage {
     update(
       this.#filter,
       html("span", {}, this.#onlyFailed && "Only failed · ", client && `Only ${client} · `, bucketFilter),
-      html("a", { href: isFiltered ? "#/slow" : "#/slow?failed=true" }, isFiltered ? "Show all" : "Show only failed"),
+      !this.#onlyFailed && html("a", { href: narrowed("failed", "true") }, "Show only failed"),
+      !this.#onlyFailed && isFiltered && " · ",
+      isFiltered && html("a", { href: "#/slow" }, "Show all"),
     );
     update(
       this.#list,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <numeric>
 #include <optional>
@@ -9,6 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "base/ring/sites.h"
@@ -33,18 +35,44 @@ constexpr double kBucketWarningPercent = 80;
 using Positions = MemberPositions;
 using CutLinks = MemberLinks;
 
-// The partitions that one bucket can't serve, and the members at fault.
-struct Outage {
-  std::string buckets;  // such as " in bucket carts"; empty if it holds for all
+// How many partitions some buckets can't serve.
+struct Loss {
   uint32_t unreadable = 0;
   uint32_t unwritable = 0;
-  std::vector<Partition> partitions;  // unreadable or unwritable, in order
-  Positions absent;
-  Positions refilling;
-  Positions full;  // Their disks are full or stalled.
 
   bool exists() const { return unreadable > 0 || unwritable > 0; }
+  auto operator<=>(const Loss&) const = default;
 };
+
+// The partitions that some buckets can't serve, and the members at fault. Its own figures are the highest of
+// any bucket.
+struct Outage : Loss {
+  std::string text = {};                   // such as "writes for any key in bucket carts"
+  std::vector<Partition> partitions = {};  // unreadable or unwritable, in order
+  Positions absent = {};
+  Positions refilling = {};
+  Positions full = {};  // Their disks are full or stalled.
+
+  void add(const Outage& other) {
+    unreadable = std::max(unreadable, other.unreadable);
+    unwritable = std::max(unwritable, other.unwritable);
+    std::vector<Partition> both;
+    std::ranges::set_union(partitions, other.partitions, std::back_inserter(both));
+    partitions = std::move(both);
+    absent.insert(other.absent.begin(), other.absent.end());
+    refilling.insert(other.refilling.begin(), other.refilling.end());
+    full.insert(other.full.begin(), other.full.end());
+  }
+};
+
+// For example "a, b and c". A long list ends in "and 7 more".
+std::string first_names(const std::vector<std::string>& names) {
+  std::string text;
+  const size_t shown = std::min(names.size(), kNamesShownMax);
+  for (size_t i = 0; i < shown; ++i)
+    text += cat(i == 0 ? "" : i + 1 == names.size() ? " and " : ", ", names[i]);
+  return shown < names.size() ? cat(text, " and ", names.size() - shown, " more") : text;
+}
 
 uint32_t at_least_a_majority(uint32_t setting, size_t owners) {
   const auto copies = static_cast<uint32_t>(owners);
@@ -57,14 +85,13 @@ std::string keys_text(uint32_t partitions, uint32_t of_all) {
   return percent == 0 ? "less than 1% of the keys" : cat("about ", percent, "% of the keys");
 }
 
-std::string outage_text(const Outage& outage, uint32_t partitions) {
-  const std::string reads = keys_text(outage.unreadable, partitions);
-  const std::string writes = keys_text(outage.unwritable, partitions);
-  const std::string& where = outage.buckets;
-  if (outage.unwritable == 0) return cat("reads for ", reads, where);
-  if (outage.unreadable == 0) return cat("writes for ", writes, where);
-  if (reads == writes) return cat("reads or writes for ", reads, where);
-  return cat("reads for ", reads, " or writes for ", writes, where);
+std::string loss_text(const Loss& loss, uint32_t partitions) {
+  const std::string reads = keys_text(loss.unreadable, partitions);
+  const std::string writes = keys_text(loss.unwritable, partitions);
+  if (loss.unwritable == 0) return cat("reads for ", reads);
+  if (loss.unreadable == 0) return cat("writes for ", writes);
+  if (reads == writes) return cat("reads or writes for ", reads);
+  return cat("reads for ", reads, " or writes for ", writes);
 }
 
 class HealthJudge {
@@ -88,12 +115,14 @@ class HealthJudge {
     if (!outage.exists()) outage = local;
     const Status own_site = check_serves_local_buckets(writers_);
     if (!outage.exists() && !own_site.ok())
-      outage = {
-          .buckets = " in local buckets", .unreadable = ring_.partitions(), .unwritable = ring_.partitions()};
+      outage = {{ring_.partitions(), ring_.partitions()}, "reads or writes for any key in local buckets"};
     const bool lacks_majority = settings_.first_members.lacks_majority(ring_.description());
     const bool awaits_members = settings_.first_members.lacks_expected(ring_.description());
     if (lacks_majority) outage.unreadable = ring_.partitions();
-    if (lacks_majority || awaits_members) outage.unwritable = ring_.partitions();
+    if (lacks_majority || awaits_members) {
+      outage.unwritable = ring_.partitions();
+      outage.text = loss_text(outage, ring_.partitions());
+    }
     ClusterHealth health;
     const Positions stuck = members_where(
         [this](uint16_t one) { return answers(one) && conditions_[one].report->has_stuck_intents; });
@@ -128,8 +157,8 @@ class HealthJudge {
     health.warnings = warnings_besides(outage, links);
     health.warnings.insert(health.warnings.end(), tls_warnings.begin(), tls_warnings.end());
     if (outage.exists()) {
-      health.summary = cat("The cluster cannot serve ", outage_text(outage, ring_.partitions()), " because ",
-                           health.reasons.front(), ".", local_verdict);
+      health.summary = cat("The cluster cannot serve ", outage.text, " because ", health.reasons.front(), ".",
+                           local_verdict);
     } else if (!stuck.empty()) {
       health.summary =
           cat("The cluster cannot serve some consistent keys because ", health.reasons.back(), ".");
@@ -256,7 +285,7 @@ class HealthJudge {
   // Returns the sentence that follows an outage of the global buckets.
   std::string verdict_on_local_buckets(const Outage& local) const {
     if (!serves_locally(writers_.own_site())) return "";
-    if (local.exists()) return cat(" It also cannot serve ", outage_text(local, ring_.partitions()), ".");
+    if (local.exists()) return cat(" It also cannot serve ", local.text, ".");
     return cat(" Site ", ring_.find_site(writers_.own_site())->name, " still serves its local buckets.");
   }
 
@@ -271,8 +300,7 @@ class HealthJudge {
                             site.present_copies == 0 ? "joins" : "leaves"));
       } else {
         const Outage outage = find_outage(site.number);
-        if (outage.exists())
-          lines.push_back(cat("the cluster cannot serve ", outage_text(outage, ring_.partitions())));
+        if (outage.exists()) lines.push_back(cat("the cluster cannot serve ", outage.text));
       }
     }
   }
@@ -289,43 +317,47 @@ class HealthJudge {
     // Until the first put has opened the ring, every request needs a majority of the voters.
     if (!ring_.description().open && !has_voter_majority()) {
       outage.unreadable = outage.unwritable = ring_.partitions();
+      outage.text = loss_text(outage, ring_.partitions());
       outage.absent = members_where([this](uint16_t one) { return !answers(one); });
       return outage;
     }
-    std::vector<const BucketDescription*> buckets;
+    // Buckets with the same quorums fare alike. Those with the default ones come first.
+    std::map<std::tuple<bool, uint32_t, uint32_t>, std::vector<const BucketDescription*>> alike;
     for (const BucketDescription& bucket : ring_.description().buckets) {
-      if ((bucket.is_local && ring_.sites().size() > 1) == (site != kNoSite)) buckets.push_back(&bucket);
+      if ((bucket.is_local && ring_.sites().size() > 1) == (site != kNoSite))
+        alike[{bucket.is_consistent(), bucket.read_quorum, bucket.write_quorum}].push_back(&bucket);
     }
-    if (buckets.empty()) return {};
-    const auto strictest = [&](uint32_t BucketDescription::*quorum) {
-      return *std::max_element(buckets.begin(), buckets.end(),
-                               [quorum](const auto* a, const auto* b) { return a->*quorum < b->*quorum; });
-    };
-    // In the order of the ring's buckets, so the default bucket comes first.
-    std::set judged{buckets.front(), strictest(&BucketDescription::read_quorum),
-                    strictest(&BucketDescription::write_quorum)};
-    const auto consistent =
-        std::find_if(buckets.begin(), buckets.end(), std::mem_fn(&BucketDescription::is_consistent));
-    if (consistent != buckets.end()) judged.insert(*consistent);
-    for (const BucketDescription* bucket : judged) {
-      outage = outage_of(*bucket, site);
-      if (outage.exists()) break;
+    Loss of_all;  // What fails with the default quorums fails in every bucket.
+    std::map<Loss, std::vector<std::string>> further;
+    for (const auto& [quorums, buckets] : alike) {
+      const Outage own = outage_of(*buckets.front(), site);
+      outage.add(own);
+      if (quorums == std::tuple(false, 0U, 0U) || alike.size() == 1) of_all = own;
+      const Loss more{own.unreadable > of_all.unreadable ? own.unreadable : 0,
+                      own.unwritable > of_all.unwritable ? own.unwritable : 0};
+      if (!more.exists()) continue;
+      for (const BucketDescription* bucket : buckets)
+        further[more].push_back(bucket->name.empty() ? "(default)" : bucket->name);
     }
+    outage.text = outage_text(of_all, further, site);
     return outage;
   }
 
-  // If a bucket with the default quorums can't be served, no bucket of its scope can.
-  std::string buckets_like(const BucketDescription& bucket, SiteNumber site) const {
-    const std::string named = bucket.name.empty() ? " in the default bucket" : " in bucket " + bucket.name;
-    if (!has_local_scope()) return bucket.name.empty() ? "" : named;
+  std::string outage_text(const Loss& of_all, const std::map<Loss, std::vector<std::string>>& further,
+                          SiteNumber site) const {
     const std::string of_site = site == kNoSite ? "" : " of site " + ring_.find_site(site)->name;
-    if (bucket.read_quorum != 0 || bucket.write_quorum != 0 || bucket.is_consistent()) return named + of_site;
-    return cat(" in the ", site == kNoSite ? "global" : "local", " buckets", of_site);
+    std::string text = of_all.exists() ? loss_text(of_all, ring_.partitions()) : "";
+    if (of_all.exists() && has_local_scope())
+      text += cat(" in the ", site == kNoSite ? "global" : "local", " buckets", of_site);
+    for (const auto& [loss, names] : further) {
+      text += cat(text.empty() ? "" : ", or ", loss_text(loss, ring_.partitions()),
+                  names.size() == 1 ? " in bucket " : " in buckets ", first_names(names), of_site);
+    }
+    return text;
   }
 
   Outage outage_of(const BucketDescription& bucket, SiteNumber site) const {
     Outage outage;
-    outage.buckets = buckets_like(bucket, site);
     std::map<std::vector<uint16_t>, bool> writable;  // by both lists, which many partitions share
     std::vector<uint16_t> holders;
     for (Partition partition = 0; partition < ring_.partitions(); ++partition) {
@@ -397,15 +429,9 @@ class HealthJudge {
   // ---- Words
 
   std::string names_of(const Positions& members) const {
-    std::string names;
-    size_t named = 0;
-    for (const uint16_t member : members) {
-      if (named == kNamesShownMax) break;
-      if (named++ > 0) names += named == members.size() ? " and " : ", ";
-      names += ring_.member(member).name;
-    }
-    if (named < members.size()) names += cat(" and ", members.size() - named, " more");
-    return names;
+    std::vector<std::string> names;
+    for (const uint16_t member : members) names.push_back(ring_.member(member).name);
+    return first_names(names);
   }
 
   // Adds the members' names, followed by `of_one` or `of_several`. Adds nothing if there are no members.

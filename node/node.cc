@@ -538,7 +538,7 @@ void Node::serve(const Caller& caller, ClientRequest&& request, const Requester&
   const Requester asker =
       status.ok() ? security_.audited(ports_.doors(), boot(), caller, request, requester) : requester;
   // A leave must learn that it can never succeed, while other requests may go to another node.
-  if (status.ok() && std::holds_alternative<ClientLeave>(request.body)) status = lifecycle_.end();
+  if (status.ok() && holds_body<ClientLeave>(request.body)) status = lifecycle_.end();
   if (status.ok() && !is_taken) status = refusal_for_clients();
   if (status.ok() && asks_for(request, SecurityAction::kWhoAmI)) {
     return Replies(ports_.doors(), *life_)

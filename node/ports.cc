@@ -23,7 +23,8 @@ Ports::Ports(const Environment& environment, Parts parts)
                               .service = parts.service,
                               .budget = doors_.budget(),
                               .gatekeeper = parts.gatekeeper,
-                              .turns = environment.turns};
+                              .turns = environment.turns,
+                              .slow_log = parts.resp.slow_log};
   auto http = std::make_unique<HttpDoor>(node, parts.http_hosts, parts.resp.ring, parts.http_idle_timeout);
   http_routes_ = &http->routes();
   auto client = std::make_unique<ClientDoor>(node, std::move(parts.welcome));

@@ -10,8 +10,10 @@
 namespace ringkv {
 namespace {
 
-// The message does not say whether the token is unknown, revoked or expired.
+// The ring forgets a revoked token, so the message can't tell it from a mistyped one.
 Status wrong_token() { return forbidden("wrong token"); }
+// Only a client that has shown the token's secret gets this message.
+Status expired_token() { return forbidden("wrong token: it has expired"); }
 
 Status tls_is_required(ListenerId door) {
   if (door == kHttpListener.id)
@@ -128,20 +130,23 @@ Result<Caller> Gatekeeper::identify(const Remote& remote, ListenerId door, std::
 Result<Principal> Gatekeeper::principal_of(std::string_view token) const {
   const Result<TokenSecret> sent = api_token_from(token);
   if (!sent.ok()) return wrong_token();
-  const ApiToken* known = valid_token(sent->id);
+  const ApiToken* known = listed_token(sent->id);
   // The secret is hashed for an unknown id too, so that the time taken does not tell which ids exist.
   const bool matches = sent->matches(known == nullptr ? std::string_view() : known->secret_hash);
-  if (known != nullptr && matches)
+  const bool is_known = known != nullptr && matches;
+  if (is_known && !has_expired(*known))
     return Principal{.name = known->name, .grants = known->grants, .token = known->id};
-  if (parts_.is_serving()) return wrong_token();
+  if (parts_.is_serving()) return is_known ? expired_token() : wrong_token();
   return unavailable("this node is not serving and can't check the token: ask another node, or try again");
 }
 
-const ApiToken* Gatekeeper::valid_token(uint64_t id) const {
+const ApiToken* Gatekeeper::listed_token(uint64_t id) const {
   const auto position = token_positions_.find(id);
-  if (position == token_positions_.end()) return nullptr;
-  const ApiToken& token = ring_.security.tokens[position->second];
-  return token.expires_at_ms != 0 && token.has_expired(parts_.wall_now() / 1000) ? nullptr : &token;
+  return position == token_positions_.end() ? nullptr : &ring_.security.tokens[position->second];
+}
+
+bool Gatekeeper::has_expired(const ApiToken& token) const {
+  return token.expires_at_ms != 0 && token.has_expired(parts_.wall_now() / 1000);
 }
 
 std::optional<std::string> Gatekeeper::former_member(const VerifiedIdentity& proved) const {
@@ -160,8 +165,11 @@ std::optional<std::string> Gatekeeper::former_member(const VerifiedIdentity& pro
 }
 
 Status Gatekeeper::check(const Caller& caller) const {
-  if (caller.principal.token != 0)
-    return valid_token(caller.principal.token) != nullptr ? Status() : wrong_token();
+  if (caller.principal.token != 0) {
+    const ApiToken* token = listed_token(caller.principal.token);
+    if (token == nullptr) return wrong_token();
+    return has_expired(*token) ? expired_token() : Status();
+  }
   if (!caller.anonymous || mode() != TlsMode::kRequired) return {};
   if (!caller.encrypted) return tls_is_required(caller.door);
   return caller.principal.role == Role::kNone ? Status() : token_is_required(caller.door);
@@ -190,7 +198,7 @@ CallerInfo Gatekeeper::describe(const Caller& caller) const {
       .name = principal.name, .encrypted = caller.encrypted, .mode = std::string(name_of(mode()))};
   if (principal.role != Role::kNone) info.roles.push_back(to_text(Grant{principal.role}));
   for (const Grant& grant : principal.grants) info.roles.push_back(to_text(grant));
-  if (const ApiToken* token = valid_token(principal.token); token != nullptr && token->expires_at_ms != 0)
+  if (const ApiToken* token = listed_token(principal.token); token != nullptr && token->expires_at_ms != 0)
     info.expires_at_ms = token->expires_at_ms;
   return info;
 }

@@ -74,7 +74,8 @@ class Gatekeeper {
 
   Result<Caller> identify(const Remote& remote, ListenerId door, std::string_view token) const;
   Result<Principal> principal_of(std::string_view token) const;
-  const ApiToken* valid_token(uint64_t id) const;
+  const ApiToken* listed_token(uint64_t id) const;  // It may have expired.
+  bool has_expired(const ApiToken& token) const;
   std::optional<std::string> former_member(const VerifiedIdentity& proved) const;
 
   const Parts parts_;

@@ -19,6 +19,8 @@
 
 namespace ringkv {
 
+class SlowLog;
+
 // The parts of the node that all ports use. They outlive the ports.
 struct DoorSurroundings {
   Transport& transport;
@@ -29,6 +31,7 @@ struct DoorSurroundings {
   DoorBudget& budget;
   const Gatekeeper& gatekeeper = Gatekeeper::without_logins();
   Turns& turns = Turns::timeless();
+  SlowLog* slow_log = nullptr;
 };
 
 // Turns the bytes of one protocol into requests for the RequestService, and answers into bytes.

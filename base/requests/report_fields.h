@@ -488,6 +488,7 @@ struct Fields<SlowRequest> {
     field(&SlowRequest::read_us, {17, "read_us"});
     field(&SlowRequest::write_us, {18, "write_us"});
     field(&SlowRequest::last_owner, {19, "last_owner", Form::kNullIfEmpty});
+    field(&SlowRequest::reason, {20, "reason", Form::kNullIfEmpty});
   }
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -23,6 +24,23 @@ inline std::string without_keys(std::string message) {
   }
   if (message.back() == '\'') end = message.size();
   return message.replace(begin, end - begin, "(hidden)");
+}
+
+// Messages quote keys and clients' input after many different words, and without_keys() knows only some of
+// them. A key may contain quotes itself, so this hides everything from the first opening quote to the last
+// quote.
+inline std::string without_quoted_text(std::string message) {
+  const auto is_letter = [&message](size_t at) {
+    return at < message.size() && std::isalnum(static_cast<unsigned char>(message[at])) != 0;
+  };
+  size_t begin = message.find('\'');
+  while (begin != std::string::npos && is_letter(begin - 1)) begin = message.find('\'', begin + 1);
+  if (begin == std::string::npos) return message;
+  // A quote between two letters is an apostrophe. Any other that a letter follows is never closed.
+  size_t last = message.rfind('\'');
+  while (last > begin && is_letter(last + 1) && is_letter(last - 1)) last = message.rfind('\'', last - 1);
+  const bool is_closed = last > begin && !is_letter(last + 1);
+  return message.replace(begin, is_closed ? last + 1 - begin : std::string::npos, "(hidden)");
 }
 
 // Hides API tokens and join tokens, which a user may have given in place of a name.

@@ -35,6 +35,9 @@ struct SlowRequest {
   uint64_t read_us = 0;         // until the replicas had answered a read; for a write, until its stamp
   uint64_t write_us = 0;        // from the stamp to the last needed acknowledgement
   std::string last_owner = {};  // the last one to answer, or one that a failed request still awaited
+  // The start of a failed request's error message. Quoted text is hidden unless the caller may read all
+  // buckets.
+  std::string reason = {};
 };
 
 // The slow and failed requests of one client or bucket in the last 15 minutes, including those whose entries

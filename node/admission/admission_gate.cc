@@ -361,7 +361,9 @@ Duration AdmissionGate::on_answered(const RequestTicket& ticket, const ClientRep
 }
 
 void AdmissionGate::log(const Tracked& tracked, const ClientReply& reply, Time now) {
-  const Coordinator* coordinator = reply.timing.last_owner ? parts_.coordinator() : nullptr;
+  // No owner is at fault for a wrong request.
+  const bool is_wrong = reply.status.code() == StatusCode::kInvalidArgument;
+  const Coordinator* coordinator = reply.timing.last_owner && !is_wrong ? parts_.coordinator() : nullptr;
   const std::string last_owner =
       coordinator == nullptr ? "" : coordinator->view().name_of(reply.timing.last_owner);
   FinishedRequest finished = tracked.note.finished_with(reply.status);

@@ -1,7 +1,6 @@
 #include "node/monitoring/recent_warnings.h"
 
 #include <algorithm>
-#include <cctype>
 #include <string>
 
 #include "base/security/redaction.h"
@@ -9,19 +8,6 @@
 
 namespace ringkv {
 namespace {
-
-// Log lines quote keys and clients' input after many different words, and without_keys() knows only some of
-// them. A key may contain quotes itself, so this hides everything from the first opening quote to the last
-// quote.
-std::string without_quoted_text(std::string message) {
-  size_t begin = message.find('\'');
-  while (begin != std::string::npos && begin > 0 &&
-         std::isalnum(static_cast<unsigned char>(message[begin - 1])) != 0)
-    begin = message.find('\'', begin + 1);
-  if (begin == std::string::npos) return message;
-  const size_t last = message.rfind('\'');
-  return message.replace(begin, last == begin ? std::string::npos : last + 1 - begin, "(hidden)");
-}
 
 std::string shown_warning(std::string_view message) {
   constexpr std::string_view kEllipsis = "...";
@@ -34,7 +20,7 @@ std::string shown_warning(std::string_view message) {
 
 void RecentWarnings::write(LogLevel level, std::string_view room, std::string_view message) {
   if (next_.wants(level)) next_.write(level, room, message);
-  if (level < LogLevel::kWarning || room == kClientWarningsSource) return;
+  if (level < LogLevel::kWarning) return;
   LoggedWarning line{.time_ms = wall_now_() / 1000,
                      .is_error = level == LogLevel::kError,
                      .source = std::string(room),
@@ -49,6 +35,12 @@ void RecentWarnings::write(LogLevel level, std::string_view room, std::string_vi
     lines_.erase(same);
   }
   lines_.push_front(std::move(line));
+  size_t about_clients = 0;
+  for (auto kept = lines_.begin(); kept != lines_.end(); ++kept) {
+    if (kept->source != kClientWarningsSource || ++about_clients <= kLinesAboutClientsMax) continue;
+    lines_.erase(kept);
+    break;
+  }
   if (lines_.size() > kLinesMax) lines_.pop_back();
 }
 

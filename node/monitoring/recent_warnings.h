@@ -21,6 +21,7 @@ namespace ringkv {
 class RecentWarnings final : public Log {
  public:
   static constexpr size_t kLinesMax = 50;
+  static constexpr size_t kLinesAboutClientsMax = 10;  // Clients can't push the node's own warnings out.
   static constexpr size_t kMessageBytesMax = 400;
 
   RecentWarnings(Log& next, std::function<WallMicros()> wall_now)

@@ -39,6 +39,7 @@ struct HttpCall {
       asked.wait_name.connection = connection;
       if (hang_up != nullptr) hang_up->on_write(arrived_at);
     }
+    if (was_submitted != nullptr) *was_submitted = true;
     service->submit(caller, std::move(asked), std::move(done));
   }
 
@@ -74,6 +75,7 @@ struct HttpCall {
   Time arrived_at = {};
   ConnectionId connection = 0;
   HangUpWatch* hang_up = nullptr;           // `on_response` keeps it alive.
+  bool* was_submitted = nullptr;            // likewise
   std::function<Status()> begin_wait = {};  // OVERLOADED if too many connections wait
 };
 

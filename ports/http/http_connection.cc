@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "ports/http/http_errors.h"
 #include "ports/http/http_login.h"
+#include "ports/http/refused_requests.h"
 
 namespace ringkv {
 namespace {
@@ -146,6 +147,9 @@ void HttpConnection::judge(const HttpRequest& request) {
   }
   caller_ = std::get<Caller>(std::move(admitted));
   login_.reset();
+  route_ = route;
+  target_ = request.target;
+  was_submitted_ = false;
   verdict_ = shared_.routes.match(request, route);
 }
 
@@ -186,6 +190,7 @@ void HttpConnection::dispatch(size_t bytes_behind) {
       .arrived_at = shared_.node.transport.arrival_of(id_, bytes_behind, shared_.node.clock.now()),
       .connection = id_,
       .hang_up = &hang_up_,
+      .was_submitted = &was_submitted_,
       .begin_wait = [this] { return begin_wait(); }}));  // `on_response` keeps this connection alive.
 }
 
@@ -236,6 +241,10 @@ void HttpConnection::respond(const HttpResponse& response) {
     return respond(login_refusal(remote_, login_.why_ended()));
   }
   DoorSurroundings& node = shared_.node;
+  // The node records the requests that have reached it, and the audit log has those without a valid login.
+  const HttpRoute* route = std::exchange(route_, nullptr);
+  if (route != nullptr && !was_submitted_ && node.slow_log != nullptr && response.status != 401)
+    log_if_refused(*node.slow_log, *caller_, *route, target_, response);
   // The response to a write must not be replaced, because it tells the outcome.
   if (is_read_ && framing_.with_body && !node.budget.has_room_for_answer(response.body.size()))
     return respond(error_response(node.budget.no_room_for_answer()));

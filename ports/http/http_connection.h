@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <variant>
 
@@ -96,7 +97,10 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   bool is_read_ = false;                           // the current request is a GET or a HEAD
   bool is_waiting_ = false;                        // the current request waits for a change
   std::variant<HttpMatch, HttpResponse> verdict_;  // the route or the refusal for the current request
-  size_t reserved_bytes_ = 0;                      // reserved in the DoorBudget
+  const HttpRoute* route_ = nullptr;  // of the current request, from its admission to its response
+  std::string target_;                // of that request
+  bool was_submitted_ = false;        // That request has reached the node.
+  size_t reserved_bytes_ = 0;         // reserved in the DoorBudget
   size_t answered_body_bytes_ = 0;
   size_t held_bytes_ = 0;    // pipelined requests that wait in the transport
   size_t served_bytes_ = 0;  // input that was processed but not yet reported to the transport

@@ -67,6 +67,18 @@ std::variant<HttpMatch, HttpResponse> checked_match(const HttpRoute& route, cons
 
 }  // namespace
 
+HttpSubject subject_of(const HttpRoute& route, std::string_view target) {
+  const size_t path_bytes = std::min(target.find('?'), target.size());
+  const PathParts parts = parts_of(route, target.substr(0, path_bytes)).value_or(PathParts());
+  const Result<std::string> tail = percent_decoded(parts.tail);
+  HttpSubject subject{std::string(parts.bucket), tail.ok() ? *tail : ""};
+  Result<Parameters> parameters =
+      Parameters::parse(target.substr(std::min(path_bytes + 1, target.size())), route.parameters);
+  if (!parameters.ok()) return subject;
+  return {parameters->text("bucket").value_or(subject.bucket),
+          parameters->base64("key_b64").value_or(subject.key)};
+}
+
 Status check_body_bytes(const HttpRoute& route, uint64_t bytes) {
   if (route.body == HttpRoute::Body::kNone && bytes > 0)
     return invalid_argument(cat(route.method, " ", route.path, " takes no body"));

@@ -62,6 +62,14 @@ class HttpRoutes {
 std::string_view request_path(const HttpRequest& request);
 std::string_view request_query(const HttpRequest& request);
 
+struct HttpSubject {
+  std::string bucket;
+  std::string key;
+};
+
+// Returns as much of the bucket and the key as a target of this route tells, even if it is wrong.
+HttpSubject subject_of(const HttpRoute& route, std::string_view target);
+
 // Returns TOO_LARGE or INVALID_ARGUMENT if the route doesn't accept a body of that size.
 Status check_body_bytes(const HttpRoute& route, uint64_t bytes);
 

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "ports/redis/resp_command.h"
+#include "ports/redis/resp_errors.h"
 #include "ports/redis/resp_refusals.h"
 #include "ports/redis/resp_session.h"
 #include "ports/slow/request_note.h"
@@ -16,6 +17,26 @@ namespace {
 // Whoever has no token must not fill the operator's lists.
 bool lacks_login(const RespSession& session) {
   return !session.caller && session.port.node.gatekeeper.mode() == TlsMode::kRequired;
+}
+
+void log_failed(const RespSession& session, std::string_view command, std::string_view subject,
+                std::string_view reason) {
+  SlowLog* slow_log = session.port.settings.slow_log;
+  if (slow_log == nullptr || lacks_login(session)) return;
+  RequestNote note;
+  note.set(session.caller.value_or(anonymous_caller(session.remote.address, kRespListener.id)), command,
+           session.selection.bucket(), subject);
+  slow_log->add(note.finished_with(invalid_argument(std::string(reason))));
+}
+
+// For the node, an update has succeeded even if one of its operations does not fit the key's value. Returns
+// the message of such an error.
+std::optional<std::string> misfit_in(std::string_view reply, std::string_view command) {
+  for (const OperationFault fault :
+       {OperationFault::kWrongType, OperationFault::kNotAnInteger, OperationFault::kOverflow}) {
+    if (std::string error = resp_error(fault, command); reply.substr(1).starts_with(error)) return error;
+  }
+  return std::nullopt;
 }
 
 void warn_of(const RespSession& session, RespRefusalFound found) {
@@ -56,21 +77,23 @@ void resp_check_reply(const RespSession& session, const RespCall& call, std::str
   if (key.empty() && call.command->keys.first > 0)
     key = call.arguments[static_cast<size_t>(call.command->keys.first)];
   std::optional<RespRefusalFound> found = resp_refusal_in(reply, call.command->name, key);
-  if (!found) return;
+  if (!found) {
+    if (const auto misfit = misfit_in(reply, call.command->name))
+      log_failed(session, call.command->name, key, *misfit);
+    return;
+  }
   // A command that the connection answers alone counts its own refusals.
   if (!std::holds_alternative<RespLocal>(call.command->action))
-    resp_count_refused(session, found->counted_as, key);
+    resp_count_refused(session, found->counted_as, key, found->refusal.cause);
   warn_of(session, *std::move(found));
 }
 
-void resp_count_refused(const RespSession& session, std::string_view command, std::string_view subject) {
+void resp_count_refused(const RespSession& session, std::string_view command, std::string_view subject,
+                        std::string_view reason) {
   const RespSettings& settings = session.port.settings;
   if (lacks_login(session) || settings.counts == nullptr) return;
   ++settings.counts->refused[std::string(command)];
-  RequestNote note;
-  note.set(session.caller.value_or(anonymous_caller(session.remote.address, kRespListener.id)), command,
-           session.selection.bucket(), subject);
-  settings.slow_log->add(note.finished_with(invalid_argument("")));
+  log_failed(session, command, subject, reason);
 }
 
 void resp_count_not_atomic(const RespSession& session, std::string_view command) {

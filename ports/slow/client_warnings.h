@@ -18,7 +18,6 @@
 
 namespace ringkv {
 
-// The console shows these lines as a part of the cluster's health, and not among a node's latest warnings.
 inline constexpr std::string_view kClientWarningsSource = "clients";
 inline constexpr const char* kUnnamedCommand = "a command";
 

@@ -18,6 +18,7 @@ struct FinishedRequest {
   // Keys and bucket names are truncated to this length. In a refused request, the bucket name may be any
   // bytes.
   static constexpr size_t kNameBytesMax = 64;
+  static constexpr size_t kReasonBytesMax = 300;
 
   ListenerId door = kNoListener;
   uint64_t token = 0;
@@ -32,6 +33,7 @@ struct FinishedRequest {
   Duration total = {};
   RequestTiming timing = {};
   std::string_view last_owner = {};  // a name, or empty
+  std::string_view reason = {};      // the error's message
 };
 
 // A false condition is not a failure. A missing key has the code OK, so NOT_FOUND is a missing bucket.

@@ -46,7 +46,8 @@ FinishedRequest RequestNote::finished_with(const Status& status) const {
           .operation = operation_,
           .bucket = subject.bucket,
           .key = subject.key,
-          .code = status.code()};
+          .code = status.code(),
+          .reason = status.message()};
 }
 
 }  // namespace ringkv

@@ -23,7 +23,8 @@ class RequestNote {
   void set(const Caller& caller, std::string_view operation, std::string_view bucket, std::string_view key);
   void set_entries(const std::vector<EncodedEntry>& entries);
 
-  // The result points into this note. It names the entry that has made an atomic write fail, if one has.
+  // The result points into this note and into `status`. It names the entry that has made an atomic write
+  // fail, if one has.
   FinishedRequest finished_with(const Status& status) const;
 
  private:

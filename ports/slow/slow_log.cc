@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/requests/admin_requests.h"
+#include "base/security/redaction.h"
 
 namespace ringkv {
 namespace {
@@ -30,6 +31,18 @@ void copy_finished(const FinishedRequest& from, SlowRequest& to) {
   to.read_us = micros(from.timing.read);
   to.write_us = micros(from.timing.write);
   to.last_owner = from.last_owner;
+  to.reason = to.failed ? from.reason.substr(0, FinishedRequest::kReasonBytesMax) : std::string_view();
+}
+
+// A reason may quote a key of another bucket than the request's, or a part of a value.
+std::string shown_reason(std::string reason, bool may_read_all) {
+  const bool is_cut = reason.size() == FinishedRequest::kReasonBytesMax;
+  if (!may_read_all) {
+    // The cut may lie within quotes.
+    if (is_cut && reason.find('\'') != std::string::npos) reason += '\'';
+    reason = without_quoted_text(std::move(reason));
+  }
+  return without_tokens(std::move(reason)) + (is_cut ? "..." : "");
 }
 
 }  // namespace
@@ -79,6 +92,7 @@ SlowReport SlowLog::report(const ClientSlowRequests& question) const {
     SlowRequest& shown = report.requests.emplace_back(*request);
     shown.key_hidden = !question.all_keys && std::ranges::count(question.readable_buckets, shown.bucket) == 0;
     if (shown.key_hidden) shown.key.clear();
+    shown.reason = shown_reason(std::move(shown.reason), question.all_keys);
   }
   if (!question.token) counts_.fill(report);
   return report;

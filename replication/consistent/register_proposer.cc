@@ -10,6 +10,7 @@
 #include "replication/consistent/register_batch.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
+#include "replication/protocol/owner_at_fault.h"
 
 namespace ringkv {
 namespace {
@@ -588,7 +589,8 @@ RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::it
   const Time stamped_at = job->notes.empty() ? now : job->stamped_at;
   reply.timing = {.read = stamped_at - job->started,
                   .write = now - stamped_at,
-                  .last_owner = chosen.owners.empty() ? NodeId() : chosen.owners.back()};
+                  .last_owner = !status.ok() || chosen.owners.empty() ? NodeId() : chosen.owners.back()};
+  name_owner_at_fault(view, queue.name.place.partition, reply);
   uint32_t acknowledged = 0;
   if (status.ok()) {
     reply.seen = encode_revision_context(verdict.revision, queue.name.place.tag);

@@ -208,7 +208,7 @@ std::optional<Forwards::Returned> Forwards::on(ForwardedReply reply, Time now, M
   }
   RequestTiming& timing = reply.reply.timing;
   timing.forward = std::max(Duration(), now - forward.started - timing.read - timing.write);
-  if (timing.forward >= timing.read + timing.write) timing.last_owner = forward.to;
+  if (reply.reply.status.ok() && timing.forward >= timing.read + timing.write) timing.last_owner = forward.to;
   finish(reply.request, reply.reply, outbox);
   return std::nullopt;
 }

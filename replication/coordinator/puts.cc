@@ -10,6 +10,7 @@
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/restore_rules.h"
+#include "replication/protocol/owner_at_fault.h"
 
 namespace ringkv {
 namespace {
@@ -475,6 +476,7 @@ void Puts::answer(PutRequest& put, const PutRequest& doer, ClientReply&& reply, 
   }
   if (reply.status.ok()) reply.outcome = put.outcome();
   reply.timing = timing_of(doer, environment_.settings.self, now);
+  name_owner_at_fault(environment_.view, put.asked().place.partition, reply);
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);

@@ -21,7 +21,7 @@ void RequestEnvironment::answer(const Requester& requester, ClientReply reply, M
 void RequestEnvironment::answer_at_once(const Requester& requester, RequestKind kind, ClientReply&& reply,
                                         MessageOutbox& outbox) {
   statistics.count(kind, reply.status, Duration());
-  reply.timing.last_owner = settings.self;
+  if (reply.status.ok()) reply.timing.last_owner = settings.self;
   answer(requester, std::move(reply), outbox);
 }
 

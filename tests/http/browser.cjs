@@ -1,7 +1,7 @@
-// Drives headless Chromium for browser.py. Each line of input is a JSON command, and gets one line of JSON back.
-// Usage: node browser.cjs PATH_OF_CHROMIUM
+// Drives a headless browser for browser.py. Each line of input is a JSON command, and gets one line of JSON back.
+// Usage: node browser.cjs (chromium | firefox) PATH_OF_THE_BROWSER
 const readline = require("node:readline");
-const { chromium } = require("playwright-core");
+const { chromium, _bidiFirefox: firefox } = require("playwright-core");
 
 let page;
 let events = { errors: [], requests: [] };
@@ -53,7 +53,11 @@ const commands = {
 };
 
 async function main() {
-  const browser = await chromium.launch({ executablePath: process.argv[2], args: ["--disable-gpu", "--disable-quic"] });
+  const [kind, executablePath] = process.argv.slice(2);
+  // WebDriver BiDi drives an ordinary Firefox. The default protocol needs a build that Playwright has patched.
+  const browser = await (kind === "firefox"
+    ? firefox.launch({ executablePath, channel: "moz-firefox" })
+    : chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] }));
   try {
     // The test clusters make their own CAs, which the browser does not know.
     page = await browser.newPage({ ignoreHTTPSErrors: true });

@@ -1,4 +1,7 @@
-"""Headless Chromium with one page, driven through browser.cjs. Set RINGKV_CHROMIUM if it is not on the PATH."""
+"""A headless browser with one page, driven through browser.cjs.
+
+Set RINGKV_CHROMIUM or RINGKV_FIREFOX if that browser is not on the PATH.
+"""
 import argparse
 import json
 import os
@@ -12,16 +15,21 @@ import unittest
 from processes import ROOT, WAIT_S
 
 MARKUP = "<img src=x onerror=alert(1)>"  # A page must show it as text.
+PROGRAMS = {"chromium": "chromium", "firefox": "firefox-esr"}
 
 
 class Browser:
     screenshot_folder = None
 
+    def __init__(self, kind="chromium"):
+        self.kind = kind
+
     def __enter__(self):
-        chromium = os.environ.get("RINGKV_CHROMIUM") or shutil.which("chromium")
+        program = os.environ.get(f"RINGKV_{self.kind.upper()}") or shutil.which(PROGRAMS[self.kind])
         modules = ROOT / "build/javascript/node_modules"
-        assert chromium and modules.exists(), "Chromium or Playwright is missing: run tools/install-packages tests"
-        self.driver = subprocess.Popen(["node", pathlib.Path(__file__).with_suffix(".cjs"), chromium], text=True,
+        assert program and modules.exists(), f"{self.kind} or Playwright is missing: see tools/install-packages --help"
+        script = pathlib.Path(__file__).with_suffix(".cjs")
+        self.driver = subprocess.Popen(["node", script, self.kind, program], text=True,
                                        encoding="utf-8", stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                        env={**os.environ, "NODE_PATH": str(modules)})
         return self
@@ -35,10 +43,11 @@ class Browser:
         assert "error" not in answer, answer["error"]
         return answer["result"]
 
-    def open(self, url, documents=None, width=1440):
+    def open(self, url, documents=None, width=1280):
         """`documents` maps names such as "status" to the answers that the page gets in place of the node's."""
-        self.page("setViewportSize", {"width": width, "height": 900})
-        self.page("emulateMedia", {"colorScheme": "light"})
+        self.page("setViewportSize", {"width": width, "height": 800})
+        if self.kind == "chromium":
+            self.page("emulateMedia", {"colorScheme": "light"})
         self.command("open", url, documents, WAIT_S * 1000)
 
     def page(self, method, *parameters):
@@ -71,6 +80,17 @@ class Browser:
                 return found[0]
             assert time.monotonic() < deadline, f"{selector} does not show {part!r} after {seconds} s, but {texts}"
             time.sleep(0.1)
+
+    def in_view(self, selector):
+        """Whether the user sees all of the first element that matches, without scrolling."""
+        return self.each(selector, """{ const { left, right, top, bottom } = e.getBoundingClientRect();
+            const middle = (left + right) / 2;
+            return right <= innerWidth && [top + 2, bottom - 2].every(
+                y => e.contains(document.elementFromPoint(middle, y))); }""")[0]
+
+    def focused(self):
+        """The name of the control that has the focus, or else its id."""
+        return self.evaluate("document.activeElement.name || document.activeElement.id")
 
     def overflow(self):
         """The pixels by which the page is wider than its window."""

@@ -1,112 +1,17 @@
 """The console's Data page in headless Chromium, against real nodes."""
-import base64
 import http.server
 import json
 import threading
-import time
 import unittest
-import urllib.parse
 
-from browser import Browser
-from processes import DONE, Cluster, wait_until
-from support import request
+from console_data_page import TEXT, VALUE, DataPage, WithBuckets, target
+from processes import wait_until
 
 HOSTILE = '<img src=x onerror="alert(1)"></pre><script>alert(2)</script>'
-VALUE = "#data-state pre"
-TEXT = "#data-editor textarea"
-PROBLEM = "#data-editor-problem"
 WRITE_BUTTONS = "#data-state [data-action], #data-create:not([hidden])"
-BROWSER = Browser()
 
 
-def setUpModule():
-    unittest.enterModuleContext(BROWSER)
-
-
-def target(key, bucket=""):
-    key_b64 = base64.urlsafe_b64encode(key.encode() if isinstance(key, str) else key)
-    return "/v1/kv?" + urllib.parse.urlencode({"key_b64": key_b64, "bucket": bucket})
-
-
-class DataPage(unittest.TestCase):
-    browser = BROWSER
-    tls = False
-
-    @classmethod
-    def setUpClass(cls):
-        cls.node = cls.enterClassContext(Cluster(1, flags=("--replicas", "1"), http=True, tls=cls.tls))["n1"]
-
-    @classmethod
-    def kvctl(cls, *words):
-        answer = cls.node.kvctl(*words)
-        assert answer.returncode == DONE, answer.stderr
-
-    def open(self, **parameters):
-        self.browser.open(f"{self.node.url}/#/data?{urllib.parse.urlencode(parameters)}")
-        if "key" in parameters:
-            self.browser.page("waitForSelector", "#data-facts")
-
-    def click(self, action):
-        self.browser.page("click", f"#data-page [data-action={action}]")
-
-    def fill(self, **fields):
-        for name, text in fields.items():
-            self.browser.page("fill", f"#data-editor [name={name}]", text)
-
-    def choose(self, name, value):
-        self.browser.page("selectOption", f"#data-editor [name={name}]", value)
-
-    def submit(self):
-        self.browser.page("click", "#data-editor [type=submit]")
-
-    def save(self, **fields):
-        self.fill(**fields)
-        self.submit()
-        self.browser.wait_for_text("#data-outcome", "Saved.")
-
-    def answer(self, word):
-        self.browser.page("click", f"#confirm button[value={word}]")
-
-    def typed(self):
-        return self.browser.each(TEXT, "e.value")[0]
-
-    def wait_for(self, selector, texts):
-        wait_until(lambda: self.browser.texts(selector) == texts, f"{selector} to show {texts}")
-
-
-class OpenCluster(DataPage):
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.kvctl("bucket", "create", "names", "--conflict", "consistent")
-        cls.kvctl("bucket", "create", "sessions", "--conflict", "lww", "--ttl", "1h")
-        cls.kvctl("bucket", "create", "mail", "--separator", "/")
-
-    def send(self, method, path, *body, **options):
-        answer = request(self.node, method, path, *body, **options)
-        self.assertEqual(answer.status, 200, answer)
-        return answer
-
-    def put(self, key, value, bucket=""):
-        self.send("PUT", target(key, bucket), value)
-
-    def get(self, key, bucket=""):
-        return request(self.node, "GET", target(key, bucket))
-
-    def update(self, key, *ops, bucket=""):
-        self.send("POST", f"/v1/update?bucket={bucket}", json={"key": key, "ops": ops})
-
-    def put_many(self, keys, bucket):
-        ops = [{"op": "put", "key": key, "value": "x"} for key in keys]
-        self.send("POST", f"/v1/batch?bucket={bucket}", json={"ops": ops})
-
-    def around_writes(self, code):
-        """The page's writes run `code`, in which `send()` makes the request and `real` is the browser's fetch."""
-        self.browser.evaluate(f"""{{ const real = fetch; window.fetch = async (url, options) => {{
-            const send = () => real(url, options);
-            if (options.method === "GET") return send();
-            {code} }}; }} null""")
-
+class OpenCluster(WithBuckets):
     def test_keys_are_paged_and_filtered_by_prefix(self):
         keys = [f"paged/{number:02}" for number in range(60)]
         self.put_many([*keys, "other/1"], "mail")
@@ -119,24 +24,6 @@ class OpenCluster(DataPage):
         self.wait_for("#data-keys button", keys[50:])
         self.click("previous")
         self.wait_for("#data-keys button", keys[:50])
-
-    def test_an_edit_that_breaks_json_asks_first(self):
-        self.put("settings", '{"a": 1}')
-        self.open(key="settings")
-        self.click("edit")
-        self.save(value='{"a": 2}')
-        self.click("edit")
-        self.fill(value='{"a": 3,}')
-        self.submit()
-        self.browser.wait_for_text("#confirm", "Save invalid JSON?")
-        self.answer("no")
-        self.assertEqual((self.get("settings").body, self.typed()), (b'{"a": 2}', '{"a": 3,}'))
-        self.submit()
-        self.answer("yes")
-        self.browser.wait_for_text("#data-outcome", "Saved.")
-        self.assertEqual(self.get("settings").body, b'{"a": 3,}')
-        self.click("edit")
-        self.save(value="still no JSON")
 
     def test_hostile_keys_and_values_stay_text_and_fit_a_phone(self):
         self.put(b"evil/../\xff\xe2\x80\xae" + HOSTILE.encode(), HOSTILE + "\x1b" + "w" * 300)
@@ -164,87 +51,6 @@ class OpenCluster(DataPage):
         self.browser.page("click", "[data-view=hex]")
         self.browser.wait_for_text(VALUE, "0000  7b 22 69 64")
 
-    def test_an_edit_keeps_every_byte_that_was_not_touched(self):
-        cases = [("\ufeffa\r\nb\\x41\r".encode(), "!"), (bytes(range(256)), " 21"), ("é\\x41\n\t".encode(), "!")]
-        for number, (value, typed) in enumerate(cases):
-            self.put(f"bytes{number}", value)
-            self.open(key=f"bytes{number}")
-            self.click("edit")
-            self.save(value=self.typed() + typed)
-            self.assertEqual(self.get(f"bytes{number}").body, value + b"!")
-
-    def test_an_edit_keeps_the_expiry_unless_it_is_changed(self):
-        def expiry(bucket):
-            return int(self.get("lease", bucket).headers["Ringkv-Expires-At"] or 0)
-
-        for bucket, ttl in (("names", "9h"), ("", "9h"), ("sessions", "0s")):
-            self.update("lease", {"op": "set", "value": "old", "ttl": ttl}, bucket=bucket)
-            before = expiry(bucket)
-            self.open(bucket=bucket, key="lease")
-            self.browser.evaluate("{ const now = Date.now; Date.now = () => now() + 864e5; } null")  # A wrong clock.
-            self.click("edit")
-            self.save(value="new")
-            self.assertEqual((self.get("lease", bucket).body, expiry(bucket)), (b"new", before))
-        self.click("expire")
-        self.choose("expiry", "after")
-        self.save(ttl="5h")
-        self.assertAlmostEqual(expiry("sessions") / 1000, time.time() + 5 * 3600, delta=600)
-
-    def test_a_change_during_an_edit_is_a_conflict_that_keeps_the_text(self):
-        for bucket in ("names", "sessions"):
-            self.put("contested", "old", bucket)
-            self.open(bucket=bucket, key="contested")
-            self.click("edit")
-            self.fill(value="mine")
-            self.put("contested", "theirs", bucket)
-            self.wait_for(VALUE, ["theirs"])  # The watch must not renew what the edit is based on.
-            self.submit()
-            self.assertIn("Save now writes it over", self.browser.wait_for_text(PROBLEM, "Conflict"))
-            self.assertEqual((self.typed(), self.get("contested", bucket).body), ("mine", b"theirs"))
-            self.submit()
-            self.answer("yes")
-            self.browser.wait_for_text("#data-outcome", "Saved.")
-            self.assertEqual(self.get("contested", bucket).body, b"mine")
-
-    def test_a_write_at_the_same_moment_becomes_a_sibling_and_can_be_merged(self):
-        self.put("cart", "milk")
-        self.open(key="cart")
-        self.around_writes('window.fetch = real; await real(url, {method: "PUT", body: "bread"}); return send();')
-        self.click("edit")
-        self.fill(value="eggs")
-        self.submit()
-        self.browser.wait_for_text("#data-outcome", "somebody else wrote")
-        siblings = self.browser.texts(VALUE)
-        self.assertCountEqual(siblings, ["bread", "eggs"])
-        self.assertEqual(len(set(self.browser.each(VALUE, "e.getBoundingClientRect().top"))), 1)
-        self.click("edit")
-        self.browser.page("click", "[data-action=take][data-index='1']")
-        self.assertEqual(self.typed(), siblings[1])
-        self.save(value="bread,eggs")
-        self.assertEqual(self.get("cart").body, b"bread,eggs")
-
-    def test_a_delete_asks_first_and_spares_a_value_that_was_not_seen(self):
-        self.put("doomed", "old", "names")
-        self.open(bucket="names", key="doomed")
-        self.browser.wait_for_text("#data-facts", f"Revision{json.loads(self.get('doomed', 'names').headers['ETag'])}")
-        self.click("delete")
-        self.answer("no")
-        self.click("delete")
-        self.assertEqual(self.get("doomed", "names").body, b"old")
-        self.put("doomed", "new", "names")
-        self.wait_for(VALUE, ["new"])
-        self.answer("yes")
-        self.browser.wait_for_text("#data-problem", "Conflict")
-        self.assertEqual(self.get("doomed", "names").body, b"new")
-        self.click("delete")
-        self.answer("yes")
-        self.browser.wait_for_text("#data-state", "does not exist")
-        self.assertEqual(self.get("doomed", "names").status, 404)
-        self.wait_for("#data-outcome", ["Deleted."])
-        self.put("doomed", "again", "names")
-        self.wait_for(VALUE, ["again"])
-        self.assertEqual(self.browser.texts("#data-outcome"), [""])
-
     def test_a_new_address_replaces_the_open_question(self):
         self.put("draft", "7")
         self.open(key="draft")
@@ -266,61 +72,6 @@ class OpenCluster(DataPage):
         self.assertEqual(self.typed(), "8")  # The form takes no text that the write would leave out.
         self.browser.evaluate("resume()")
         self.wait_for(VALUE, ["8"])
-
-    def test_a_new_key_does_not_replace_one_that_exists(self):
-        self.put("taken", "first", "names")
-        self.open(bucket="names")
-        self.browser.page("click", "#data-create")
-        self.fill(key="taken", value="second")
-        self.submit()
-        self.browser.wait_for_text(PROBLEM, "exists already")
-        self.save(key=r"free\x00")
-        self.assertEqual([self.get(key, "names").body for key in ("taken", "free\0")], [b"first", b"second"])
-
-    def test_counters_hashes_and_sets_keep_concurrent_updates(self):
-        self.update("visits", {"op": "incr", "by": 5})
-        self.open(key="visits")
-        self.click("increment")
-        self.update("visits", {"op": "incr", "by": 100})
-        self.save(amount="-2")
-        self.assertEqual(self.get("visits").body, b"103")
-
-        self.browser.page("click", "#data-create")
-        self.choose("type", "hash")
-        self.save(key="user", field="name", value="Ada")
-        self.click("edit-field")
-        self.update("user", {"op": "hset", "field": "town", "value": "London"})
-        self.wait_for("#data-state tbody th", ["name", "town"])  # The new row moves the button.
-        self.save(value="Grace")
-        self.assertEqual(self.get("user").json, {"name": "Grace", "town": "London"})
-        self.click("edit-field")
-        self.update("user", {"op": "hset", "field": "name", "value": "Edith"})
-        self.submit()
-        self.browser.wait_for_text(PROBLEM, "Conflict")
-        self.assertEqual(self.get("user").json["name"], "Edith")
-
-        self.update("colours", {"op": "sadd", "member": "red"})
-        self.open(key="colours")
-        self.click("add")
-        self.update("colours", {"op": "sadd", "member": "blue"})
-        self.wait_for("#data-state tbody th", ["blue", "red"])
-        self.save(member="green")
-        self.browser.page("click", "[aria-label='Remove red']")
-        self.answer("yes")
-        self.wait_for("#data-state tbody th", ["blue", "green"])
-
-    def test_a_write_without_an_answer_has_an_unknown_outcome(self):
-        self.put("unsure", "old")
-        self.open(key="unsure")
-        self.around_writes('await send(); throw new TypeError("the connection broke");')
-        self.click("edit")
-        self.fill(value="new")
-        self.submit()
-        self.browser.wait_for_text(PROBLEM, "The outcome is unknown")
-        self.assertEqual(self.typed(), "new")
-        self.click("cancel")
-        self.answer("yes")
-        self.wait_for(VALUE, ["new"])
 
     def test_a_large_value_is_cut_off_and_cannot_be_saved(self):
         self.put("large", "a" * 2**20)
@@ -431,6 +182,53 @@ class OpenCluster(DataPage):
         self.browser.page("waitForSelector", "#data-groups", {"state": "hidden"})
         self.assertEqual(self.browser.errors(), [])
 
+    def test_back_returns_to_the_previous_key_and_group_and_a_reload_keeps_following(self):
+        self.put_many(["back/1", "back/2"], "mail")
+        self.open(bucket="mail")
+        self.browser.page("fill", "#data-prefix", "back/")
+        self.browser.press("Enter")
+        for key in "back/1", "back/2":
+            self.browser.page("click", f"#data-keys button:text('{key}')")
+        self.click("follow")
+        self.browser.page("reload")
+        self.browser.wait_for_text("#data-list-status", "Live: 2 keys")
+        self.wait_for("#data-key-title", ["back/2"])
+
+        for title in "back/1", "Key":
+            self.browser.page("goBack")
+            self.wait_for("#data-key-title", [title])
+        self.browser.page("goBack")
+        wait_until(lambda: self.browser.each("#data-prefix", "e.value") == [""], "the whole bucket")
+        self.browser.page("goForward")
+        self.wait_for("#data-keys button", ["back/1", "back/2"])
+
+    def test_an_expiry_counts_down_and_a_new_bucket_can_be_chosen(self):
+        self.send("PUT", target("brief") + "&ttl=100s", "x")
+        self.open(key="brief")
+        first = self.browser.texts("#data-expiry")
+        wait_until(lambda: self.browser.texts("#data-expiry") != first, "the countdown")
+        self.kvctl("bucket", "create", "late")
+        self.browser.page("click", "#data-form .primary")
+        self.browser.wait_for_text("#data-bucket option", "late")
+
+    def test_a_hash_with_a_large_first_field_shows_all_fields(self):
+        self.update("wide", {"op": "hset", "field": "a", "value": "x" * 100_000},
+                    {"op": "hset", "field": "b", "value": "small"})
+        self.open(key="wide")
+        self.assertEqual(self.browser.texts("#data-state tbody .mono"), ["a", "x" * 2048 + "… (97.7 KiB)", "b", "small"])
+        self.click("edit-field")
+        self.assertEqual(self.typed(), "x" * 100_000)
+
+    def test_a_tapped_key_comes_into_view_on_a_phone(self):
+        self.put_many([f"phone/{number:02}" for number in range(40)], "mail")
+        self.open(bucket="mail", prefix="phone/")
+        self.browser.page("setViewportSize", {"width": 360, "height": 700})
+        self.assertEqual(len(set(self.browser.each("#navigation a", "e.getClientRects()[0].height"))), 1)
+        self.assertLess(self.browser.each("#navigation", "e.offsetHeight")[0], 50)
+        self.browser.page("click", "#data-keys button")
+        self.wait_for(VALUE, ["x"])
+        self.assertTrue(self.browser.in_view(VALUE))
+
     def test_a_page_of_another_origin_cannot_write(self):
         class EmptyPage(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -504,6 +302,29 @@ class Tokens(DataPage):
         self.click("edit")
         self.save(value="sold")
         self.assertEqual(self.browser.errors(), [])  # The node has refused no request.
+
+    def test_typed_text_outlasts_a_new_login_with_the_same_roles_only(self):
+        def replace_token(old, new, role):
+            self.kvctl("token", "revoke", old)
+            self.browser.wait_for_text("#login-problem", "It has been revoked")
+            self.assertEqual(self.browser.each(TEXT, "e.checkVisibility()"), [False])
+            self.browser.page("fill", "#login-token", self.node.json("token", "create", new, "--role", role)["token"])
+            self.browser.press("Enter")
+
+        self.kvctl("--bucket", "carts", "put", "bob", "milk")
+        self.log_in("monday", "write:carts")
+        self.browser.page("click", "#data-keys button:text('bob')")
+        self.click("edit")
+        self.fill(value="milk, eggs")
+        replace_token("monday", "tuesday", "write:carts")
+        self.save()
+        self.assertEqual(self.node.kvctl("--bucket", "carts", "get", "bob").stdout.strip(), b"milk, eggs")
+        self.kvctl("--bucket", "carts", "del", "bob")
+
+        self.browser.page("click", "#data-create")
+        replace_token("tuesday", "guest", "read:stock")
+        self.browser.page("waitForSelector", "#data-bucket option:text('stock')", {"state": "attached"})
+        self.assertEqual(self.browser.texts(TEXT), [])
 
     def test_a_token_that_may_only_read_lists_and_follows_groups(self):
         self.kvctl("bucket", "create", "mail", "--separator", "/")

@@ -118,6 +118,7 @@ class OpenCluster(unittest.TestCase):
         wait_for(KEYS, OPEN[:50])
 
         browser.page("selectOption", "#data-order", "Descending")
+        wait_for(KEYS, OPEN[::-1][:50])
         enter(**{"from": "7", "until": "13"})
         wait_for(KEYS, ["issue/11", "issue/9", "issue/7"])
         browser.page("click", KEYS)

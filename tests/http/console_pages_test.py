@@ -1,4 +1,5 @@
 """The console's navigation, its Buckets and Slow pages and the page of a node, in headless Chromium."""
+import socket
 import unittest
 import urllib.parse
 
@@ -13,7 +14,7 @@ class Pages(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "16"), http=True))
+        cls.cluster = cls.enterClassContext(Cluster(3, flags=("--partitions", "16"), http=True, resp=True))
         cls.node = cls.cluster["n1"]
         cls.browser = cls.enterClassContext(Browser())
         wait_joined(cls.node)
@@ -113,6 +114,71 @@ class Pages(unittest.TestCase):
         self.submit("Changed the default bucket.")
         self.assertEqual(self.stored("", "r"), [3])
 
+    def test_a_typed_setting_is_sent_even_if_the_form_began_with_it(self):
+        self.create("contested", ttl="3h")
+        self.open("/buckets")
+        self.browser.page("click", "[data-bucket=contested]")
+        self.assertEqual(request(self.node, "PATCH", "/v1/buckets/contested", json={"ttl": "1m"}).status, 200)
+        self.browser.page("fill", "#bucket-ttl", "3h")
+        self.browser.evaluate("""{ const real = fetch; window.fetch = async (url, options) => {
+            if (options.method !== "GET") await new Promise(resume => window.resume = resume);
+            return real(url, options); }; } null""")
+        self.browser.press("Enter", "Escape")
+        self.assertEqual(self.browser.each("#bucket-form[open] button", "e.ariaDisabled"), ["true", "true"])
+        self.browser.evaluate("resume()")
+        self.browser.wait_for_text("#buckets-outcome", "Changed contested.")
+        self.assertEqual(self.stored("contested", "ttl_ms"), [3 * 3600_000])
+
+    def test_a_wrong_setting_is_explained_beside_its_field_and_in_view(self):
+        self.open("/buckets")
+        self.browser.page("click", "#create-bucket")
+        for field, wrong, message, right in (
+                ("name", "a b", "Give a name with only these characters.", "checked"),
+                ("ttl", "30", "Give a time above zero with its unit, such as 90s, 30m, 12h or 7d.", "never"),
+                ("max-size", "10", "Give a size above zero with its unit, such as 500MB or 10GiB.", "none"),
+                ("max-size", "lots", "Give a size above zero with its unit, such as 500MB or 10GiB.", "none"),
+                ("separator", "//", "Give one ASCII character, such as / or :.", ""),
+                ("r", "4", "R is too high. The cluster keeps 3 copies of a key.", "majority"),
+                ("w", "x", "Give a number of replicas, or leave it empty for a majority.", "")):
+            self.browser.page("fill", f"#bucket-{field}", wrong)
+            self.browser.page("press", "#bucket-name", "Enter")
+            self.browser.wait_for_text(f"#bucket-{field}[aria-invalid] + .problem", message)
+            self.assertEqual(self.browser.focused(), field)
+            for selector in f"#bucket-{field}", "#bucket-problem", "#bucket-form .primary":
+                self.assertTrue(self.browser.in_view(selector), f"{selector} after a wrong {field}")
+            self.browser.page("fill", f"#bucket-{field}", right)
+        self.submit("Created checked.")
+        self.assertEqual(self.stored("checked", "ttl_ms", "max_bytes", "r"), [0, 0, 0])
+
+    def test_the_focus_stays_on_its_bucket_and_a_long_name_leaves_the_buttons_in_view(self):
+        self.create("ab")
+        self.open("/buckets")
+        self.browser.page("focus", "[data-bucket=ab]")
+        self.create("a" * 64, separator="/", ttl="90m", max_size="10GiB", r=2, w=2)
+        self.row("a" * 64)
+        self.assertEqual(self.browser.each(":focus", "e.dataset.bucket"), ["ab"])
+        self.assertTrue(self.browser.in_view("[data-bucket=ab]"))
+
+    def test_requests_that_a_port_refuses_are_listed_with_their_reasons(self):
+        self.create("refusing")
+        self.assertEqual(request(self.node, "PUT", "/v1/kv/timed?bucket=refusing&ttl=junk", "x").status, 400)
+        huge = request(self.node, "PUT", "/v1/buckets/refusing/kv/huge", headers={"Content-Length": "20000000"})
+        self.assertEqual(huge.status, 413)
+        self.assertEqual(request(self.node, "GET", "/v1/kv/absent?bucket=refusing").status, 404)
+        with socket.create_connection(("127.0.0.1", self.node.resp_port)) as redis, redis.makefile("rb") as replies:
+            for command in b"SELECT refusing", b"SET text abc", b"INCR text", b"LPUSH q x":
+                redis.sendall(command + b"\r\n")
+                replies.readline()
+
+        self.open("/slow?failed=true&bucket=refusing")
+        self.browser.wait_for_text("#slow-list", "lpush")
+        self.assertEqual(self.browser.texts("#slow-list .request"), ["lpush ", "incr text", "put huge", "put timed"])
+        for reason, part in zip(self.browser.texts("#slow-list .reason"),
+                                ("not support", "not an integer", "at most 16", "'junk' isn't a duration"), strict=True):
+            self.assertIn(part, reason)
+        self.open("/node/n1")
+        self.browser.wait_for_text("#node-warnings", "has refused LPUSH")
+
     def test_a_size_limit_is_shown_changed_and_removed(self):
         self.create("logs", max_size="1500MB")
         self.open("/buckets")
@@ -189,6 +255,11 @@ class Pages(unittest.TestCase):
         self.browser.wait_for_text("#node-peers tr", "n3down")
         self.assertEqual(self.browser.texts("#node-page h1"), ["Node n2"])
 
+        self.assertEqual(request(self.node, "GET", "/v1/kv/everywhere?r=3").status, 503)
+        self.open("/slow?failed=true")
+        self.browser.wait_for_text("#slow-list tbody tr:first-child", "get everywhere")
+        self.assertEqual(self.browser.texts("#slow-list [data-heading='Last owner']")[0], "n3")
+
     def test_the_chart_of_errors_leads_to_the_failed_requests_which_stay_text(self):
         self.create("failing")
         target = f"/v1/kv/{urllib.parse.quote(MARKUP)}%FF{'k' * 99}?bucket=failing&r=9"
@@ -196,8 +267,10 @@ class Pages(unittest.TestCase):
         self.open("/", width=360)
         self.browser.page("click", ".chart a")
         self.browser.wait_for_text("#slow-filter", "Only failed")
-        self.assertEqual(self.browser.texts("#slow-list tbody tr:first-child td")[:5],
-                         ["n2", "127.0.0.1 http", rf"get {MARKUP}\xff{'k' * 35}", "failing", "INVALID_ARGUMENT"])
+        cells = self.browser.texts("#slow-list tbody tr:first-child td")
+        self.assertEqual(cells[:4], ["n2", "127.0.0.1 http", rf"get {MARKUP}\xff{'k' * 35}", "failing"])
+        self.assertRegex(cells[4], "^INVALID_ARGUMENT.*9 can't be reached")
+        self.assertEqual(cells[5], "–")  # No owner has failed.
         self.assertIn("failing01", self.browser.texts("#slow-buckets tr"))
         self.assertEqual(self.browser.overflow(), 0)
         self.browser.page("press", "#slow-clients a", "Enter")
@@ -205,7 +278,7 @@ class Pages(unittest.TestCase):
         self.assertIn("failing", self.browser.texts("#slow-list td"))
         self.assertEqual(self.browser.errors(), [])
         self.browser.page("click", "#slow-buckets a:text-is('failing')")
-        self.browser.wait_for_text("#slow-filter", "Only bucket failing")
+        self.browser.wait_for_text("#slow-filter", "Only failed · Only 127.0.0.1 · Only bucket failing")
         self.assertEqual(set(self.browser.texts("#slow-list td:nth-child(5)")), {"failing"})
         self.open("/slow?client=nobody")
         self.browser.wait_for_text("#slow-list", "None to show.")
@@ -216,7 +289,8 @@ class Pages(unittest.TestCase):
         self.browser.wait_for_text("#node-process dd", "%")
         figures = self.browser.texts("#node-process dd")
         self.assertRegex(" ".join(figures[:3]), r"^[\d.]+% [\d.]+ [MG]iB [\d.]+ (s|min)$")
-        self.assertEqual(figures[3:], [other.address, other.peer, other.url.removeprefix("http://")])
+        self.assertEqual(figures[3:], [other.address, other.peer, other.url.removeprefix("http://"),
+                                       other.resp_address])
         self.assertEqual(self.browser.overflow(), 0)
 
     def test_a_name_that_is_no_member_gets_the_reason(self):

@@ -1,6 +1,7 @@
 """The console in headless Chromium. With `--screenshots FOLDER`, the tests save pictures of the page there."""
 import base64
 import json
+import re
 import signal
 import unittest
 
@@ -95,6 +96,8 @@ class RealCluster(unittest.TestCase):
         self.assertEqual(browser.texts(".answers li"), ["R = 1: found", "R = 2: found", "R = 3: found"])
         self.assertEqual(len(browser.texts("#ring .holder")), 3)
         self.assertEqual(browser.each("#ring-picture", "e.ariaValueNow"), [str(expected["partition"])])
+        browser.page("selectOption", "#explain-bucket", "")
+        self.assertEqual(browser.texts("#explanation *, #ring .holder"), [])
 
     def test_explain_shows_a_consistent_key_without_read_quorums(self):
         bucket = {"name": "locks", "conflict": "consistent"}
@@ -212,7 +215,7 @@ class RealCluster(unittest.TestCase):
             moving = request(self.node, "GET", "/v1/ring?owners=true&changes=true").json["moving_partitions"]
             browser.wait_for_text("#ring-overlay text", f"{len(moving):,} moving")
             browser.wait_for_text("#members [data-member=n4]", "joining")
-            browser.wait_for_text(".progress", "n1 → n4")
+            browser.wait_for_text(".progress", "n4 takes over")
             browser.screenshot("join")
         self.cluster["n4"].wait_ready()
         wait_joined(self.node)
@@ -267,16 +270,50 @@ class OneNode(unittest.TestCase):
 
     def test_the_files_are_served_with_their_policy_and_are_under_250_kb(self):
         types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
+        served_bytes = 0
         for path in SERVED_FILES:
             answer = request(self.node, "GET", "/" if path.name == "index.html" else f"/console/{path.name}")
-            self.assertEqual(answer.body, path.read_bytes(), path.name)
+            without_jsdoc = re.sub(rb" */\*\*((?!\*/).)*\*/\n", b"", path.read_bytes(), flags=re.DOTALL)
+            self.assertEqual(answer.body, without_jsdoc, path.name)
+            served_bytes += len(answer.body)
             self.assertEqual(answer.headers.get_content_type(), types[path.suffix])
             self.assertEqual(answer.headers["Content-Security-Policy"], "default-src 'self'; frame-ancestors 'none'")
             self.assertEqual(answer.headers["X-Content-Type-Options"], "nosniff")
-        self.assertLess(sum(path.stat().st_size for path in SERVED_FILES), 250_000)
+        self.assertLess(served_bytes, 250_000)
         for name in ("", "index.html", "absent.js", "documents.js", "tsconfig.json", "../README.md"):
             answer = request(self.node, "GET", f"/console/{name}")
             self.assertEqual((answer.status, answer.json["error"]["code"]), (404, "NO_SUCH_ROUTE"), name)
+
+    def test_a_change_shows_the_moves_of_its_plan_and_their_progress(self):
+        documents = healthy_cluster(4, 64)
+        documents["status"].update(stage="begun", steps=["n4 leaves"])
+        documents["transfers"]["members"] = [
+            {"name": f"n{to}", "to_take_over": 16 if to == 1 else 0, "taken_over": 0, "taken_in": 2048, "to_refill": 0,
+             "transfers": [{"from": f"n{one}", "to": f"n{to}", "partitions": 16, "partitions_done": 4, "bytes": 1,
+                            "seconds": 5, "seconds_left": 15} for one in range(1, 5) if one != to]} for to in (1, 2, 4)]
+        self.show(documents)
+        self.assertEqual(browser.texts(".progress span"),
+                         ["n1 takes over 16 partitions", "25% copied · 2.0 KiB/s · 15 s left"])
+        browser.wait_for_text("#changes", "Apart from the plan, copies are being repaired on n2 and n4.")
+
+    def test_many_warnings_are_folded_and_stay_unfolded_on_a_refresh(self):
+        documents = healthy_cluster(3, 8)
+        documents["status"]["health"]["warnings"] = [f"n1 has refused command {number}" for number in range(12)]
+        self.show(documents)
+        self.assertEqual(browser.each("#headline li", "e.checkVisibility()").count(True), 3)
+        browser.page("click", "#headline summary:text('9 more')")
+        refreshes = len(browser.requests())
+        wait_until(lambda: len(browser.requests()) > refreshes + 14, "two refreshes")
+        self.assertEqual(browser.each("#headline li", "e.checkVisibility()").count(True), 12)
+
+    def test_a_return_to_the_page_does_not_blame_the_node_for_old_figures(self):
+        self.show(None)
+        browser.page("click", "#navigation a:text('Slow')")
+        headline = browser.evaluate("""new Promise(done => { const now = Date.now; Date.now = () => now() + 9000;
+            addEventListener("hashchange", () => done(document.querySelector("#headline").textContent));
+            location.hash = "#/"; })""")
+        self.assertEqual(headline, "Fetching new figures")
+        browser.wait_for_text("h1", "The only node is up")
 
     def test_the_smallest_cluster_is_shown(self):
         self.assertEqual(self.show(None), "The only node is up")

@@ -46,8 +46,7 @@ class Login(unittest.TestCase):
         self.assertEqual(self.browser.errors(), [])
         self.assertEqual([url for _, url in self.browser.requests() if "rkt1" in url], [])
 
-        self.explain_greeting()
-        self.browser.wait_for_text("#explanation", "needs the role read for the default bucket")
+        self.assertEqual(self.browser.each("#explain-form, #explain-refused", "e.checkVisibility()"), [False, True])
 
         self.browser.page("click", "#logout")
         self.wait_for_form()
@@ -66,13 +65,17 @@ class Login(unittest.TestCase):
 
         self.assertEqual(self.node.kvctl("token", "revoke", "reader").returncode, DONE)
 
-        self.browser.wait_for_text("#login-problem", "wrong token")
+        self.browser.wait_for_text("#login-problem", "It has been revoked")
         self.wait_for_form()
 
     def test_a_token_that_does_not_do_is_refused_with_the_reason(self):
         self.log_in("nonsense")
-        self.browser.page("waitForSelector", "#login-problem:has-text('wrong token')")
+        self.browser.page("waitForSelector", "#login-problem:has-text('is mistyped')")
         self.wait_for_form()
+        token = self.node.json("token", "create", "brief", "--role", "monitor", "--ttl", "1s")["token"]
+        wait_until(lambda: self.node.kvctl("token", "list").stdout.count(b"brief") == 0, "the token to expire")
+        self.log_in(token)
+        self.browser.page("waitForSelector", "#login-problem:text-is('The token has expired.')")
 
     def visit(self, address, expected):
         """Returns the pages that the navigation lists once `address` has led to `expected`."""
@@ -104,14 +107,18 @@ class Login(unittest.TestCase):
         self.browser.wait_for_text("#buckets-list", "users")
         self.assertEqual(self.browser.texts("#buckets-page :is(a, button)"), ["orders"])
 
-    def test_a_revoked_admin_gets_the_form_in_place_of_an_open_dialog(self):
+    def test_a_revoked_admin_gets_the_form_in_place_of_an_open_dialog_and_the_dialog_back(self):
         self.log_in(self.create("ops", "admin"))
         self.visit("#/buckets", "#/buckets")
         self.browser.page("click", "#create-bucket")
+        self.browser.page("fill", "#bucket-name", "typed")
         self.assertEqual(self.node.kvctl("token", "revoke", "ops").returncode, DONE)
         self.wait_for_form()
         self.assertEqual(self.browser.texts("dialog[open]"), [])
         self.assertEqual(self.browser.evaluate("document.activeElement.id"), "login-token")
+        self.log_in(self.create("ops-again", "admin"))
+        self.browser.page("click", "#bucket-form .primary")
+        self.browser.wait_for_text("#buckets-outcome", "Created typed.")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "node/cluster_health.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -193,6 +194,29 @@ TEST_F(JudgeHealth, ABucketWithAStricterQuorumIsNamed) {
   stop(3);
   EXPECT_TRUE(
       health().summary.starts_with("The cluster cannot serve writes for any key in bucket ledger because"));
+}
+
+TEST_F(JudgeHealth, AllBucketsThatFailAreNamed) {
+  make_members(3);
+  for (const char* name : {"locks", "names"})
+    ring_.buckets.push_back({.name = name, .conflict = BucketConflict::kConsistent});
+  ring_.buckets.push_back({.name = "ledger", .read_quorum = 3});
+  stop(3);
+  EXPECT_THAT(health().summary, testing::HasSubstr("serve reads for any key in bucket ledger because"));
+  fill_disk(2);
+  EXPECT_THAT(health().summary,
+              testing::HasSubstr("serve writes for any key, or reads for any key in bucket ledger because"));
+}
+
+TEST_F(JudgeHealth, ConsistentBucketsLoseWritesWhereOthersLoseOnlyReads) {
+  make_members(5);
+  for (const char* name : {"locks", "names"})
+    ring_.buckets.push_back({.name = name, .conflict = BucketConflict::kConsistent});
+  stop(4);
+  stop(5);
+  EXPECT_THAT(health().summary, testing::ContainsRegex("serve reads for about ..% of the keys, or writes for "
+                                                       "about ..% of the keys in buckets locks and names "));
+  EXPECT_EQ(health().unwritable_partitions, health().unreadable_partitions);
 }
 
 TEST_F(JudgeHealth, LostVotesMatterOnlyBeforeTheFirstPut) {

@@ -90,14 +90,17 @@ TEST_F(GatekeeperTest, ARemovedMembersKeyIsRefusedByName) {
 
 TEST_F(GatekeeperTest, EveryBadTokenGetsTheSameAnswer) {
   const std::string revoked = ring.add_token("revoked", {"admin"});
-  const std::string brief = ring.add_token("brief", {"admin"}, clock.wall_ms() + 1);
+  std::string brief = ring.add_token("brief", {"admin"}, clock.wall_ms() + 1);
   ring.revoke("revoked");
   adopt();
   EXPECT_EQ(log_in(tls_client(), brief), "brief");
   clock.advance(std::chrono::milliseconds(1));
 
-  for (const std::string& token : {revoked, brief, shop.substr(0, shop.size() - 1) + "f", shop + "0"})
+  for (const std::string& token : {revoked, shop.substr(0, shop.size() - 1) + "f", shop + "0"})
     EXPECT_EQ(log_in(tls_client(), token), "FORBIDDEN: wrong token");
+  EXPECT_EQ(log_in(tls_client(), brief), "FORBIDDEN: wrong token: it has expired");
+  brief.back() = brief.back() == '0' ? '1' : '0';
+  EXPECT_EQ(log_in(tls_client(), brief), "FORBIDDEN: wrong token");
 }
 
 // A client gives up on a wrong token, but asks another node when this one is unavailable.

@@ -54,6 +54,7 @@ std::string slow_requests_text(const SlowRequestsOfAll& all, bool only_failed) {
   for (const SlowRequest& request : all.requests) rows.push_back(slow_request_row(request));
   std::string text =
       table(rows, {5, 6, 7, 8, 9}) + "Durations are in ms. `last` is the owner that was awaited last.";
+  if (std::ranges::any_of(all.requests, &SlowRequest::failed)) text += " --json gives each failure's reason.";
   if (all.omitted > 0) text += " Raise --limit to see " + std::to_string(all.omitted) + " more.";
   return text + '\n';
 }

@@ -6,6 +6,7 @@
 #include "base/plants.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/answers.h"
+#include "replication/protocol/owner_at_fault.h"
 #include "replication/protocol/quorum.h"
 
 namespace ringkv {
@@ -369,7 +370,8 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Moment moment, Mes
 
 void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   reply.timing = {.read = now - get.started(), .last_owner = get.last_to_answer()};
-  if (!reply.status.ok() && !get.awaited().empty()) reply.timing.last_owner = get.awaited().front();
+  if (!reply.status.ok()) reply.timing.last_owner = get.awaited().empty() ? NodeId() : get.awaited().front();
+  name_owner_at_fault(environment_.view, get.question().place.partition, reply);
   if (get.question().shared_read() != 0)
     return on_shared_read_(get.question().shared_read(), std::move(reply));
   environment_.statistics.count(request_kind_of(get.question()), reply.status, now - get.started());

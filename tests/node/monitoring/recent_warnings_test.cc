@@ -33,6 +33,15 @@ TEST_F(RecentWarningsTest, KeepsTheLatestLinesAndCountsRepetitions) {
   EXPECT_EQ(shown(std::string(1000, 'x')), std::string(397, 'x') + "...");
 }
 
+TEST_F(RecentWarningsTest, WarningsAboutClientsAreKeptButDisplaceOnlyEachOther) {
+  log_.warning("node", "the disk is slow");
+  for (int i = 0; i < 60; ++i) log_.warning("clients", cat("refused ", i));
+  const std::vector<LoggedWarning> lines = log_.lines();
+  ASSERT_EQ(lines.size(), 11U);
+  EXPECT_EQ(lines.front().message, "refused 59");
+  EXPECT_EQ(lines.back().message, "the disk is slow");
+}
+
 TEST_F(RecentWarningsTest, HidesKeysAndTokens) {
   EXPECT_EQ(
       shown(cat("it can't be read, from key ", display_key("a' b"), " to ", display_key("c"), ": lost")),

@@ -99,6 +99,18 @@ TEST_F(SlowLogTest, ATokenSeesItsOwnEntriesAndOnlyTheKeysThatItMayRead) {
   EXPECT_TRUE(slow.report({.token = 1}).clients.empty());
 }
 
+TEST_F(SlowLogTest, AReasonQuotesKeysOnlyToWhoMayReadAllBuckets) {
+  const std::string cut = cat("key 'a' and key '", std::string(400, 's'), "' are locked");
+  add(1, {.code = StatusCode::kUnavailable, .reason = cut});
+  add(1, {.code = StatusCode::kUnavailable, .reason = "key 'a' can't be read with rkt1.00ff"});
+
+  EXPECT_EQ(slow.report({}).requests.at(0).reason, "key 'a' can't be read with rkt1.(hidden)");
+  ClientSlowRequests question;
+  narrow_to_visible({.role = Role::kMonitor}, question);
+  EXPECT_EQ(slow.report(question).requests.at(0).reason, "key (hidden) can't be read with rkt1.(hidden)");
+  EXPECT_EQ(slow.report(question).requests.at(1).reason, "key (hidden)...");
+}
+
 TEST_F(SlowLogTest, LogsOneLineWithoutKeysAfterAMinuteWithEntries) {
   add(2, {.party = "shop", .key = "secret", .timing = {.write = Duration(900)}});
   add(500, {.party = "import", .code = StatusCode::kOverloaded, .timing = {.queue = Duration(10)}});
