@@ -98,6 +98,8 @@ export class BucketsPage {
   #kinds = html("dl", { id: "bucket-kinds", class: "facts" });
   /** @type {Listing?} */
   #listing = null;
+  #head = html("header", "page-head", html("h1", {}, "Buckets"));
+  #create = html("button", { id: "create-bucket", type: "button", class: "button primary" }, "Create a bucket");
   /** @type {Poller<Listing>} */
   #poller = new Poller({
     fetch: (signal) => this.#fetch(signal),
@@ -110,21 +112,26 @@ export class BucketsPage {
 
   /** @param {HTMLElement} root */
   constructor(root) {
-    const create = html("button", { id: "create-bucket", type: "button", class: "button primary" }, "Create a bucket");
-    create.addEventListener("click", () => this.#openForm(null));
+    this.#create.addEventListener("click", () => this.#openForm(null));
     this.#list.addEventListener("click", (event) => {
       const clicked = attributeAt(event, "data-bucket");
       const bucket = this.#listing?.buckets.find(({ name }) => shownName(name) === clicked);
       if (bucket !== undefined) this.#openForm(bucket);
     });
     root.append(
-      html("header", "page-head", html("h1", {}, "Buckets"), mayAdminister() && create),
+      this.#head,
       html("div", "notices", this.#problem, this.#outcome),
       html("div", "columns", this.#list, panel("Indexes", this.#indexes), panel("Kinds of bucket", this.#kinds)),
     );
   }
 
+  // A new login can add the role without loading the page again.
+  #offerCreation() {
+    if (mayAdminister() && this.#create.parentNode === null) this.#head.append(this.#create);
+  }
+
   show() {
+    this.#offerCreation();
     for (const part of [this.#list, this.#indexes]) part.classList.add("stale");
     this.#poller.start();
   }
@@ -164,6 +171,7 @@ export class BucketsPage {
     update(this.#list, cardTable("Buckets", headings, NAME_HEADINGS.length, rows), ...usageNotes(usage));
     update(this.#indexes, ...indexElements(buckets, listing.transfers));
     for (const part of [this.#list, this.#indexes]) part.classList.remove("stale");
+    this.#offerCreation();
     this.#list.removeAttribute("hidden");
     const kinds = Object.entries({ ...CONFLICTS, ordered: ORDERED, ...(this.#hasSites && { local: LOCAL }) });
     update(this.#kinds, ...definitions(kinds));

@@ -77,8 +77,8 @@ function transferFacts({ partitions, partitions_done: done, bytes: moved, second
   return typeof left === "number" ? `${rate} · ${duration(Math.ceil(left))} left` : rate;
 }
 
-/** @type {Map<string, number>} the most partitions that each member's transfers have had during this change */
-const mostPartitions = new Map();
+/** For each member, the most partitions that its transfers have had in this epoch, and the share that it has copied. */
+const takeovers = { epoch: -1, /** @type {Map<string, {most: number, share: number}>} */ byName: new Map() };
 
 /**
  * A member compares each partition with all of its owners, so it has several transfers for one move of the plan. A
@@ -86,10 +86,13 @@ const mostPartitions = new Map();
  * @type {(receiver: Receiver, palette: Palette) => Element}
  */
 function takeoverItem({ name, to_take_over: all, taken_over: done, taken_in: speed, transfers }, palette) {
-  const most = Math.max(mostPartitions.get(name) ?? 0, combined(transfers, (one) => one.partitions) ?? 0);
-  mostPartitions.set(name, most);
+  const earlier = takeovers.byName.get(name) ?? { most: 0, share: 0 };
+  const most = Math.max(earlier.most, combined(transfers, (one) => one.partitions) ?? 0);
   const left = combined(transfers, (one) => one.partitions - one.partitions_done) ?? 0;
-  const share = Math.max(done / all, most === 0 ? 0 : 1 - left / most);
+  // A transfer also ends when it fails, so only the member's own count says that all is copied.
+  const estimate = transfers.length === 0 || most === 0 ? earlier.share : Math.min(1 - left / most, 0.99);
+  const share = Math.max(done / all, estimate);
+  takeovers.byName.set(name, { most, share });
   const seconds = transfers[0]?.seconds_left;
   const facts = [
     `${Math.floor(100 * share)}% copied`,
@@ -161,7 +164,8 @@ function busiestItems(receivers, palette) {
  */
 export function showChanges({ status, plan, transfers }, palette) {
   const isChanging = status.stage === "begun" || status.stage === "switched";
-  if (!isChanging) mostPartitions.clear();
+  if (status.epoch !== takeovers.epoch) takeovers.byName.clear();
+  takeovers.epoch = status.epoch;
   // Members also repair small differences all the time. During a change, that would look like a part of it.
   const members = transfers?.members ?? [];
   const repairing = members.filter(

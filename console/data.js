@@ -118,7 +118,8 @@ export class DataPage {
   async #go(range, address) {
     const { place } = this.#panel;
     const stays = place?.bucket === range.bucket && (address?.key ?? place.key) === place.key;
-    if (place === null || stays || (await this.#panel.mayLeave())) {
+    const moves = place === null || stays || (await this.#panel.mayLeave());
+    if (moves) {
       const wanted = range.index ? { ...range, prefix: "" } : range;
       // Back to another key leaves the list on its page.
       const keepsList =
@@ -133,7 +134,8 @@ export class DataPage {
     this.#prefix.value = escaped(this.#range?.prefix ?? "");
     this.#index.fill(this.#range?.index);
     this.#showBucket();
-    this.#writeAddress(address ? "replaceState" : "pushState");
+    // If Back is refused, the entry that it has reached must stay in the history.
+    this.#writeAddress(address && moves ? "replaceState" : "pushState");
   }
 
   /** @param {string} key */

@@ -38,14 +38,17 @@ export function brokenCounter(before, after) {
 }
 
 /**
- * The escape of a visible character is more likely a part of a path, such as C:\x64.
+ * The escape of a visible character is more likely a part of a path, such as C:\x64. So is any escape beside a
+ * backslash that begins none, as in C:\x86\bin.
  * @param {string} typed text in which \xNN stands for a byte
  * @returns {Doubt?}
  */
 export function needlessEscape(typed) {
-  const match = /\\x(?!5c|7f)([2-7][\da-f])/i.exec(typed);
-  if (match === null || match[0][1] === "X") return null;
+  const hasPlainBackslash = /\\(?!x[\da-fA-F]{2})/.test(typed);
+  const match = (hasPlainBackslash ? /\\x([\da-fA-F]{2})/ : /\\x(?!5[cC]|7[fF])([2-7][\da-fA-F])/).exec(typed);
+  if (match === null) return null;
   const character = String.fromCharCode(parseInt(match[1], 16));
-  const text = `Here ${match[0]} stands for the character "${character}". For a backslash, write \\x5c.`;
+  const meaning = /[ -~]/.test(character) ? `the character "${character}"` : "one byte";
+  const text = `Here ${match[0]} stands for ${meaning}. For a backslash, write \\x5c.`;
   return { title: `Save ${match[0]} as one byte?`, text };
 }

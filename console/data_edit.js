@@ -97,6 +97,8 @@ export class Edit {
       ]);
       if (worded !== error) return worded;
     }
+    if (error instanceof RequestError && error.isOutcomeUnknown)
+      return new Error(`${writeProblem(error)} Check the value, because the next Save is a new write.`);
     if (!(error instanceof Conflict)) return new Error(writeProblem(error));
     if (this.seen === null) return new FieldError("key", `${error.message} Save your text under another key.`);
     const keeping = keepingText(error.present);

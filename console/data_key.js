@@ -8,6 +8,7 @@ import { readKey, repeat, watchKey } from "./data_reads.js";
 import { actionButton, expiryText, keepingText, stateView } from "./data_value.js";
 import * as writes from "./data_writes.js";
 import { attributeAt, html, update } from "./dom.js";
+import { FieldError } from "./forms.js";
 
 /** @import {Write} from "./data_edit.js" */
 /** @import {Draft, Layout} from "./data_editor.js" */
@@ -221,7 +222,8 @@ export class KeyPanel {
       );
     } else if (action === "expire") {
       begin({ title: "Change the expiry", expiry }, async (at, seen, { ttl }) => {
-        if (ttl !== null) await writes.changeExpiry(at, seen, ttl);
+        if (ttl === null) throw new FieldError("expiry", "Choose another expiry, or Cancel.");
+        await writes.changeExpiry(at, seen, ttl);
       });
     } else if (action === "edit-field") {
       const [name, value] = [...state.entries][index];

@@ -1,5 +1,6 @@
 // Sends a write with an operation id, so that it is applied at most once however often the user repeats it.
 
+import { storedToken } from "./login.js";
 import { latestBoot, RequestError, requestJson } from "./request.js";
 
 /** @import {Options} from "./request.js" */
@@ -13,6 +14,9 @@ const ANY_BOOT = "ffffffffffffffff";
 const CLIENT = crypto.getRandomValues(new BigUint64Array(1))[0].toString(16).padStart(16, "0");
 let sequence = 0;
 
+/** @param {string} message */
+const unsettled = (message) => new RequestError(0, { message, outcome: "unknown" });
+
 /**
  * @param {string} method
  * @param {string} path
@@ -23,6 +27,7 @@ let sequence = 0;
  */
 export async function sendOnce(method, path, options, askToRepeat, boot = latestBoot || ANY_BOOT) {
   const id = `${CLIENT}.${++sequence}@${boot}`;
+  const token = storedToken();
   for (let isFirst = true; ; isFirst = false) {
     const headers = { ...options.headers, "Ringkv-Operation-Id": isFirst ? `new ${id}` : id };
     try {
@@ -31,9 +36,13 @@ export async function sendOnce(method, path, options, askToRepeat, boot = latest
       if (!(error instanceof RequestError)) throw error;
       if (isFirst && error.code === "WRONG_BOOT") return sendOnce(method, path, options, askToRepeat, ANY_BOOT);
       // A repetition that is turned away says nothing about the first try.
-      if (!isFirst && [401, 403, 408, 429, 503].includes(error.status)) error.isOutcomeUnknown = true;
+      const isTurnedAway = error.code === "" || [401, 403, 408, 429, 503].includes(error.status);
+      if (!isFirst && isTurnedAway) error.isOutcomeUnknown = true;
       if (!error.isOutcomeUnknown || askToRepeat === undefined) throw error;
+      if (!isFirst && !isTurnedAway) throw unsettled("the node can't tell whether the first Save was applied");
       await askToRepeat(error);
+      // An operation id counts only within one token, so the node would apply the write again.
+      if (storedToken() !== token) throw unsettled("the first Save was made under another login");
     }
   }
 }

@@ -47,6 +47,15 @@ function changed(seen, present) {
 export const contentOf = ({ type, values, entries, expiresMs, isCut, context }) =>
   JSON.stringify([type, values, [...entries], expiresMs, isCut && context]);
 
+/** @type {(seen: KeyState, present: KeyState) => boolean} */
+const hasOnlyLostSiblings = (seen, present) =>
+  seen.expiresMs !== null &&
+  seen.expiresMs <= Date.now() &&
+  present.values.length > 0 &&
+  present.values.length < seen.values.length &&
+  present.lastExpiresMs === seen.lastExpiresMs &&
+  present.values.every((value) => seen.values.includes(value));
+
 /**
  * @param {Place} place
  * @param {KeyState} seen
@@ -54,8 +63,32 @@ export const contentOf = ({ type, values, entries, expiresMs, isCut, context }) 
 async function checkUnchanged(place, seen) {
   if (seen.revision !== null) return;
   const present = await readKey(place);
-  if (contentOf(present) !== contentOf(seen)) throw changed(seen, present);
+  if (contentOf(present) !== contentOf(seen) && !hasOnlyLostSiblings(seen, present)) throw changed(seen, present);
 }
+
+/**
+ * The user may repeat a write much later. With the returned place, it is repeated only while the key allows that.
+ * @param {Place} place
+ * @param {(present: KeyState) => boolean} allowsRepetition
+ * @returns {Place}
+ */
+function checkingRepetitions(place, allowsRepetition) {
+  const ask = place.askToRepeat;
+  if (ask === undefined) return place;
+  /** @type {AskToRepeat} */
+  const askToRepeat = async (error) => {
+    await ask(error);
+    const present = await readKey(place).catch(() => null);
+    if (present === null) return askToRepeat(error);
+    const what = present.values.length === 0 ? "has been deleted or has expired" : "has changed";
+    if (!allowsRepetition(present))
+      throw new Conflict(`This key ${what} since your first Save, so that was not repeated.`, present);
+  };
+  return { ...place, askToRepeat };
+}
+
+/** @param {Place} place */
+const whileKeyExists = (place) => checkingRepetitions(place, ({ values }) => values.length === 1);
 
 /**
  * @param {Place} place
@@ -124,7 +157,7 @@ async function correctExpiry(place, present, expiresMs) {
   // An update would replace the siblings.
   if (present.values.length > 1) throw new Conflict(`${written}. Somebody else wrote the key too.`, present);
   const operation = expiresMs === null ? { op: "persist" } : { op: "expire", expires_at_ms: expiresMs };
-  await sendUpdate(place, [operation]).catch((error) => {
+  await sendUpdate(whileKeyExists(place), [operation]).catch((error) => {
     throw new Error(`${written}: ${error.message}`);
   });
 }
@@ -146,9 +179,12 @@ export async function saveValue(place, seen, { value, ttl }) {
   const keepsExpiry = ttl === null && seen.values.length > 0;
   const keptMs = keepsExpiry ? seen.lastExpiresMs : null;
   const remaining = keptMs === null ? null : `${Math.max(keptMs - Date.now(), KEPT_TTL_MS_MIN)}ms`;
-  await sendWrite(place, seen, { value, ttl: ttl === "never" ? null : (ttl ?? remaining) });
+  /** @param {KeyState} state */
+  const hasValue = (state) => state.values.includes(value.slice(0, VALUE_BYTES_MAX));
+  const checked = checkingRepetitions(place, (state) => contentOf(state) === contentOf(seen) || hasValue(state));
+  await sendWrite(checked, seen, { value, ttl: ttl === "never" ? null : (ttl ?? remaining) });
   const present = await readBack(place, seen);
-  if (present?.values.length && !present.values.includes(value.slice(0, VALUE_BYTES_MAX)))
+  if (present?.values.length && !hasValue(present))
     throw new Conflict("Your value was written, but another write has replaced it.", present);
   if (keepsExpiry || ttl === "never") await correctExpiry(place, present, keptMs);
 }
@@ -184,7 +220,7 @@ async function readForUpdate(place, seen) {
  */
 export async function increment(place, seen, amount) {
   await readForUpdate(place, seen);
-  await sendUpdate(place, [{ op: "incr", by: amount }]);
+  await sendUpdate(whileKeyExists(place), [{ op: "incr", by: amount }]);
 }
 
 /**
@@ -195,7 +231,7 @@ export async function increment(place, seen, amount) {
 export async function changeExpiry(place, seen, ttl) {
   const present = await readForUpdate(place, seen);
   if (present.expiresMs !== seen.expiresMs) throw changed(seen, present);
-  await sendUpdate(place, expiryOperations(ttl), present);
+  await sendUpdate(whileKeyExists(place), expiryOperations(ttl), present);
 }
 
 /**
@@ -206,7 +242,7 @@ export async function changeExpiry(place, seen, ttl) {
  */
 export async function changeMember(place, seen, { op, name }) {
   if (op === "sadd") await readForUpdate(place, seen);
-  await sendUpdate(place, [{ op, member_b64: btoa(name) }]);
+  await sendUpdate(whileKeyExists(place), [{ op, member_b64: btoa(name) }]);
 }
 
 export const fieldExists = () => new FieldError("field", "The hash already has this field.");
@@ -220,6 +256,7 @@ export const fieldExists = () => new FieldError("field", "The hash already has t
 export async function changeField(place, seen, { name, value }) {
   const before = seen.entries.get(name);
   const present = await readKey(place);
+  if (before === undefined && present.entries.has(name)) throw fieldExists();
   if (present.values.length === 0 || present.entries.get(name) !== before) throw changed(seen, present);
   const field_b64 = btoa(name);
   const change =
@@ -228,7 +265,11 @@ export async function changeField(place, seen, { name, value }) {
       : { op: "hset", field_b64, value_b64: btoa(value), if_absent: before === undefined };
   // Without a condition, only a read in the same update shows what it has replaced. That read can't be cut off.
   const readsFirst = before !== undefined && present.revision === null && !present.isCut;
-  const answer = await sendUpdate(place, readsFirst ? [{ op: "read" }, change] : [change], present);
+  const checked = checkingRepetitions(
+    place,
+    ({ values, entries }) => values.length > 0 && [before, value].includes(entries.get(name)),
+  );
+  const answer = await sendUpdate(checked, readsFirst ? [{ op: "read" }, change] : [change], present);
   if (before === undefined && answer.results[0] === "0") throw fieldExists();
   const replaced = readsFirst ? entriesOf(answer.values?.[0] ?? {}).get(name) : before;
   if (replaced === undefined || replaced === before) return;

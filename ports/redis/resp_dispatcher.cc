@@ -236,7 +236,7 @@ RespTask RespDispatcher::queue(RespCall call) {
 
 // A refused command aborts the open transaction. A refused EXEC also ends it.
 RespTask RespDispatcher::refuse(const RespCommand* command, std::string_view error) {
-  if (command != nullptr) resp_count_refused(session_, command->name);
+  if (command != nullptr) resp_count_refused(session_, command->name, {}, without_tokens(std::string(error)));
   resp_warn_if_refusal(session_, error, command == nullptr ? "" : command->name);
   if (command == nullptr || command->name != "exec") {
     if (transaction_) transaction_->abort();

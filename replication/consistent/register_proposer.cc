@@ -590,7 +590,7 @@ RegisterProposer::Jobs::iterator RegisterProposer::finish(Queue& queue, Jobs::it
   reply.timing = {.read = stamped_at - job->started,
                   .write = now - stamped_at,
                   .last_owner = !status.ok() || chosen.owners.empty() ? NodeId() : chosen.owners.back()};
-  name_owner_at_fault(view, queue.name.place.partition, reply);
+  name_owner_at_fault(view, queue.name.place.partition, kNoSite, reply);
   uint32_t acknowledged = 0;
   if (status.ok()) {
     reply.seen = encode_revision_context(verdict.revision, queue.name.place.tag);

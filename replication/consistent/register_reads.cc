@@ -376,7 +376,7 @@ void RegisterReads::finish(Reads::iterator at, ClientReply reply, Time now, Mess
   reply.timing.read = now - read.started;
   if (!read.awaited.empty()) reply.timing.last_owner = read.awaited.front();
   if (reply.status.ok() && !read.answers.empty()) reply.timing.last_owner = read.answers.back().owner;
-  name_owner_at_fault(environment_.view, read.question.place.partition, reply);
+  name_owner_at_fault(environment_.view, read.question.place.partition, kNoSite, reply);
   environment_.answer(std::get<Requester>(read.asker), std::move(reply), outbox);
   reads_.erase(at);
 }

@@ -337,9 +337,8 @@ void Puts::stamp(RequestNumber request, StampPut&& stamp, Moment moment, Message
 
 void Puts::stamp_run(RequestNumber request, std::vector<StampPut> stamps, Moment moment,
                      MessageOutbox& outbox) {
-  outbox.apart([&] {
-    environment_.settings.replica->on(StampRun{request, std::move(stamps)}, moment, outbox);
-  });
+  outbox.apart(
+      [&] { environment_.settings.replica->on(StampRun{request, std::move(stamps)}, moment, outbox); });
 }
 
 void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
@@ -476,7 +475,7 @@ void Puts::answer(PutRequest& put, const PutRequest& doer, ClientReply&& reply, 
   }
   if (reply.status.ok()) reply.outcome = put.outcome();
   reply.timing = timing_of(doer, environment_.settings.self, now);
-  name_owner_at_fault(environment_.view, put.asked().place.partition, reply);
+  name_owner_at_fault(environment_.view, put.asked().place.partition, put.asked().scope.site, reply);
   const std::vector<Requester>& requesters = put.requesters();
   for (size_t i = 0; i + 1 < requesters.size(); ++i) environment_.answer(requesters[i], reply, outbox);
   environment_.answer(requesters.back(), std::move(reply), outbox);

@@ -4,7 +4,7 @@ import json
 import threading
 import unittest
 
-from console_data_page import TEXT, VALUE, DataPage, WithBuckets, target
+from console_data_page import PROBLEM, TEXT, VALUE, DataPage, WithBuckets, target
 from processes import wait_until
 
 HOSTILE = '<img src=x onerror="alert(1)"></pre><script>alert(2)</script>'
@@ -194,6 +194,14 @@ class OpenCluster(WithBuckets):
         self.browser.wait_for_text("#data-list-status", "Live: 2 keys")
         self.wait_for("#data-key-title", ["back/2"])
 
+        self.click("edit")
+        self.fill(value="typed")
+        self.browser.page("goBack")
+        self.answer("no")
+        wait_until(lambda: "key=back%2F2" in self.browser.evaluate("location.hash"), "the open key's address")
+        self.click("cancel")
+        self.answer("yes")
+
         for title in "back/1", "Key":
             self.browser.page("goBack")
             self.wait_for("#data-key-title", [title])
@@ -319,10 +327,24 @@ class Tokens(DataPage):
         replace_token("monday", "tuesday", "write:carts")
         self.save()
         self.assertEqual(self.node.kvctl("--bucket", "carts", "get", "bob").stdout.strip(), b"milk, eggs")
+
+        # The node would apply the repetition again under another token.
+        self.kvctl("--bucket", "carts", "put", "bob", "10")
+        self.wait_for(VALUE, ["10"])
+        self.around_writes('window.fetch = real; await send(); throw new TypeError("the answer is lost");')
+        self.click("increment")
+        self.fill(amount="5")
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "The outcome is unknown")
+        replace_token("tuesday", "wednesday", "write:carts")
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "under another login")
+        self.assertEqual(self.node.kvctl("--bucket", "carts", "get", "bob").stdout.strip(), b"15")
         self.kvctl("--bucket", "carts", "del", "bob")
 
         self.browser.page("click", "#data-create")
-        replace_token("tuesday", "guest", "read:stock")
+        self.answer("yes")
+        replace_token("wednesday", "guest", "read:stock")
         self.browser.page("waitForSelector", "#data-bucket option:text('stock')", {"state": "attached"})
         self.assertEqual(self.browser.texts(TEXT), [])
 

@@ -4,7 +4,7 @@ import time
 import unittest
 
 from console_data_page import PROBLEM, TEXT, VALUE, WithBuckets, target
-from processes import LONG
+from processes import LONG, wait_until
 
 
 class Editing(WithBuckets):
@@ -153,6 +153,59 @@ class Editing(WithBuckets):
                     self.assertEqual(self.browser.focused(), "data-editor-problem")
                     self.save()
                     self.assertEqual(self.get("once", bucket).body, b"15")
+
+    def lose_save(self, key, action, **fields):
+        self.open(key=key)
+        self.around_writes('window.fetch = real; throw new TypeError("it is not sent");')
+        self.click(action)
+        self.fill(**fields)
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "The outcome is unknown")
+
+    def test_a_save_is_not_repeated_after_the_key_has_changed(self):
+        self.put("late", "10")
+        self.lose_save("late", "edit", value="mine")
+        self.put("late", "20")
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "has changed since your first Save")
+        self.assertEqual((self.get("late").body, self.typed()), (b"20", "mine"))
+
+        self.lose_save("late", "increment", amount="5")
+        self.send("DELETE", target("late"), "")
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "has been deleted or has expired since your first Save")
+        self.assertEqual(self.get("late").status, 404)
+
+    def test_an_outcome_that_the_node_can_not_settle_unlocks_the_form(self):
+        self.put("lost", "10")
+        self.lose_save("lost", "edit", value="mine")
+        self.around_writes("""window.fetch = real; return Response.json(
+            {error: {code: "UNKNOWN_OUTCOME", outcome: "unknown", message: "lost"}}, {status: 504});""")
+        self.submit()
+        self.browser.wait_for_text(PROBLEM, "the next Save is a new write")
+        self.save(value="changed")
+        self.assertEqual(self.get("lost").body, b"changed")
+
+    def test_a_merge_goes_on_after_a_sibling_has_expired(self):
+        self.send("PUT", target("pair"), "long", {"Ringkv-Context": "none"})
+        self.send("PUT", target("pair") + "&ttl=4s", "short", {"Ringkv-Context": "none"})
+        self.open(key="pair")
+        self.click("edit")
+        wait_until(lambda: self.get("pair").body == b"long", "the sibling's expiry")
+        self.save(value="merged")
+        self.assertEqual((self.get("pair").body, self.expiry("pair")), (b"merged", 0))
+
+    def test_a_path_as_a_key_and_an_unchanged_expiry_are_not_reported_as_saved(self):
+        self.put("plain", "x")
+        self.open(key="plain")
+        self.click("expire")
+        self.submit()
+        self.expect_problem("expiry", "Choose another expiry")
+        self.open()
+        self.browser.page("click", "#data-create")
+        self.fill(key=r"C:\x86\bin")
+        self.submit()
+        self.browser.wait_for_text("#confirm", r"\x86 stands for one byte")
 
     def test_a_key_that_is_too_long_for_a_url_is_opened_edited_and_deleted(self):
         for bucket in "", "names":

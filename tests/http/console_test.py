@@ -295,6 +295,11 @@ class OneNode(unittest.TestCase):
         self.assertEqual(browser.texts(".progress span"),
                          ["n1 takes over 16 partitions", "25% copied · 2.0 KiB/s · 15 s left"])
         browser.wait_for_text("#changes", "Apart from the plan, copies are being repaired on n2 and n4.")
+        # The transfers have failed, and no partition has been taken over.
+        documents["transfers"]["members"][0].update(transfers=[], taken_in=0)
+        self.show(documents)
+        browser.wait_for_text("#changes", "% copied · 0 B/s")
+        self.assertNotIn("100%", browser.texts("#changes")[0])
 
     def test_many_warnings_are_folded_and_stay_unfolded_on_a_refresh(self):
         documents = healthy_cluster(3, 8)

@@ -107,6 +107,12 @@ class Login(unittest.TestCase):
         self.browser.wait_for_text("#buckets-list", "users")
         self.assertEqual(self.browser.texts("#buckets-page :is(a, button)"), ["orders"])
 
+        self.assertEqual(self.node.kvctl("token", "revoke", "reports").returncode, DONE)
+        self.wait_for_form()
+        self.browser.page("fill", "#login-token", self.create("chief", "admin"))
+        self.browser.press("Enter")
+        self.browser.wait_for_text("#create-bucket", "Create a bucket")
+
     def test_a_revoked_admin_gets_the_form_in_place_of_an_open_dialog_and_the_dialog_back(self):
         self.log_in(self.create("ops", "admin"))
         self.visit("#/buckets", "#/buckets")

@@ -26,6 +26,11 @@ class Reports(unittest.TestCase):
                          [("lpush", ""), ("lpush", ""), ("watch", ""), ("subscribe", "news"), ("(unknown)", "ONE"),
                           ("(unknown)", "CLIENT X")])
 
+    def test_a_failed_command_is_listed_with_its_own_reason(self):
+        self.send("GET")
+        entry, = self.node.json("slow", "--failed")["requests"]
+        self.assertIn("wrong number of arguments", entry["reason"])
+
     def test_only_a_consistent_bucket_counts_commands_that_are_too_large_to_be_atomic(self):
         fitting, large = (" ".join(map(str, range(2 * keys))) for keys in (100, 101))
         self.send(f"MSET {large}; SELECT 1; MSET {fitting}; MSET k 1 k 2; MGET {large}; MSET {large}; DEL {large}")

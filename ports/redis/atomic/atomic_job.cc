@@ -120,7 +120,7 @@ class AtomicJob final : public RespJob {
     if (has_run_ || run.may_have_written() || !is_too_large) return status;
     const std::string_view command = work_.is_transaction ? "exec" : work_.calls.front().command->name;
     if (!work_.refusal.ok()) {
-      resp_count_refused(run.session(), command);
+      resp_count_refused(run.session(), command, {}, status.message());
       // The refusal names the limits of an atomic write, so it would mislead about any other limit.
       if (status.reason() != StatusReason::kAtomicTooLarge) return status;
       return invalid_argument(cat(work_.refusal.message(), " (", status.message(), ")"));

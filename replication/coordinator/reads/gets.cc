@@ -371,7 +371,8 @@ void Gets::finish(RequestNumber request, ClientReply&& reply, Moment moment, Mes
 void Gets::answer(const GetRequest& get, ClientReply&& reply, Time now, MessageOutbox& outbox) {
   reply.timing = {.read = now - get.started(), .last_owner = get.last_to_answer()};
   if (!reply.status.ok()) reply.timing.last_owner = get.awaited().empty() ? NodeId() : get.awaited().front();
-  name_owner_at_fault(environment_.view, get.question().place.partition, reply);
+  name_owner_at_fault(environment_.view, get.question().place.partition,
+                      scope_of_read(get.question(), environment_.view).site, reply);
   if (get.question().shared_read() != 0)
     return on_shared_read_(get.question().shared_read(), std::move(reply));
   environment_.statistics.count(request_kind_of(get.question()), reply.status, now - get.started());
