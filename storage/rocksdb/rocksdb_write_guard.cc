@@ -169,8 +169,15 @@ class WriteGuard final : public rocksdb::FileSystemWrapper {
     return FileSystem::NewLogger(name, options, logger, context);
   }
 
-  IOStatus LockFile(const std::string& name, const rocksdb::IOOptions& options, rocksdb::FileLock** lock,
-                    rocksdb::IODebugContext* context) override {
+  IOStatus CreateDirIfMissing(const std::string& name, const IOOptions& options,
+                              IODebugContext* context) override {
+    IOStatus status = target()->CreateDirIfMissing(name, options, context);
+    if (status.ok()) give_to_store_user(name);
+    return status;
+  }
+
+  IOStatus LockFile(const std::string& name, const IOOptions& options, rocksdb::FileLock** lock,
+                    IODebugContext* context) override {
     IOStatus status = target()->LockFile(name, options, lock, context);
     if (status.ok()) give_to_store_user(name);
     return status;

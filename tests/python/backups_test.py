@@ -1,5 +1,6 @@
 """create_backup() and restore_backup()."""
 import asyncio
+import functools
 import os
 import unittest
 
@@ -52,7 +53,7 @@ class Backups(TestCase):
         self.assertRegex(restored.warnings[0], "without bucket 'locks'")
         self.assertEqual(self.target.restore_backup(self.backups, bucket="locks", mode="missing").id, whole.id)
 
-        for call in (self.db.create_backup, self.target.restore_backup):
+        for call in (self.db.create_backup, functools.partial(self.target.restore_backup, id=whole.id)):
             with self.assert_fails(ringkv.Code.INVALID_ARGUMENT, "no bucket 'lock' to leave out"):
                 call(self.backups, exclude_buckets=["lock"])
             with self.assert_fails(ringkv.Code.INVALID_ARGUMENT, "every bucket"):

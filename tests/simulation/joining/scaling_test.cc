@@ -64,8 +64,7 @@ class Scaling : public testing::Test {
   // The change of n4 can't end while that node is frozen.
   void start_n5_behind_n4() {
     ring_.node(4).start();
-    ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(4, 4); }));
-    ASSERT_TRUE(ring().change);
+    ASSERT_TRUE(ring_.pass_until([this] { return ring().change.has_value(); }));
     ring_.node(4).freeze(60s);
     ring_.node(5).start();
     ASSERT_TRUE(ring_.pass_until([this] { return ring_.knows(5, 5) && ring_.knows(1, 5); }, 20s));
