@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(parent_version "${CMAKE_PROJECT_VERSION}")
 set(RINGKV_CONSUMER_HAS_CXX ${CMAKE_CXX_COMPILER_LOADED})
 project(ringkv VERSION 0.8.0 LANGUAGES CXX)
@@ -23,6 +23,7 @@ option(RINGKV_WERROR "Treat compiler warnings as errors" OFF)
 # Static linking gives 9 to 19 % more puts a second, but the archives of Debian can't be linked into a shared object.
 option(RINGKV_STATIC_DEPENDENCIES "Link the static library with the archives of RocksDB and Protobuf, where they exist"
   ${PROJECT_IS_TOP_LEVEL})
+option(RINGKV_STATIC_RUNTIME "Link libstdc++ statically, for machines whose own is older than the compiler's" OFF)
 option(RINGKV_UNITY_BUILD "Join several sources in each translation unit" ON)
 option(RINGKV_LARGE_UNITS "Make a few large units instead of one for each folder; a compiler then needs about 3.5 GB" OFF)
 if(NOT RINGKV_UNITY_BUILD)

@@ -24,7 +24,7 @@ constexpr size_t kManifestWarningsMax = 100;
 void add_warning(const std::string& warning, Manifest& manifest) {
   std::vector<std::string>& warnings = manifest.warnings;
   if (warning.empty() || warnings.size() >= kManifestWarningsMax) return;
-  if (std::find(warnings.begin(), warnings.end(), warning) == warnings.end()) warnings.push_back(warning);
+  if (!std::ranges::contains(warnings, warning)) warnings.push_back(warning);
 }
 
 CopyRun::CopyRun(PageReader& pages, const CopyPlan& plan, Manifest& manifest)

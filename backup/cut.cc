@@ -21,9 +21,8 @@ Result<std::unique_ptr<Cut>> Cut::take(Store& store, std::chrono::milliseconds t
   };
   const auto turn_awaited_until = std::chrono::steady_clock::now() + backup::kCutTurnAwaitedFor;
   for (int tries = 0;;) {
-    const Result<CutReport> report = result_from<CutReport>(await_reply(store, [&](auto done) {
-      store.submit({ClientCut{}, timeout_from(timeout)}, std::move(done));
-    }));
+    const Result<CutReport> report = result_from<CutReport>(await_reply(
+        store, [&](auto done) { store.submit({ClientCut{}, timeout_from(timeout)}, std::move(done)); }));
     if (report.ok()) {
       std::unique_ptr<Cut> next(new Cut(store, {report->id, report->keeper}, report->survey));
       const auto renew = [taken = next.get()] { taken->renew_until_ended(); };

@@ -118,7 +118,7 @@ Result<std::optional<File>> lock_directory(const std::string& path, Directory::A
 }  // namespace
 
 Result<Directory> Directory::open(const std::string& given, Access access) {
-  if (given.empty() || given.find('\0') != std::string::npos)
+  if (given.empty() || given.contains('\0'))
     return invalid_argument("the name of the backup directory is empty or has a zero byte");
   if (Status status = check_local_path(given); !status.ok()) return status;
   const std::string path = absolute_path(given);
@@ -165,7 +165,7 @@ Status Directory::read_names(Access access) {
 Result<std::string> Directory::choose(const std::string& id) const {
   if (ids_.empty()) return invalid_argument(cat(path_, " has no finished backup"));
   if (id.empty()) return ids_.back();
-  if (std::find(ids_.begin(), ids_.end(), id) != ids_.end()) return id;
+  if (std::ranges::contains(ids_, id)) return id;
   return invalid_argument(cat(path_, " has no backup ", display_key(id), "; its newest is ", ids_.back()));
 }
 

@@ -23,7 +23,7 @@ inline BucketNames in_order(BucketNames names) {
 }
 
 inline bool is_among(const BucketNames& names, const std::string& name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
+  return std::ranges::contains(names, name);
 }
 
 inline void leave_out(const BucketNames& excluded, std::vector<SurveyedBucket>& buckets) {

@@ -65,7 +65,8 @@ constexpr std::array kPythonCalls = {
 };
 
 template <class Names>
-const OptionName* option_by(const Names& names, std::string_view OptionName::*column, std::string_view word) {
+const OptionName* option_by(const Names& names, std::string_view OptionName::* column,
+                            std::string_view word) {
   const auto found =
       std::find_if(names.begin(), names.end(), [&](const OptionName& one) { return one.*column == word; });
   return found == names.end() ? nullptr : &*found;
@@ -104,7 +105,7 @@ std::optional<std::string> python_call_of(std::string_view command) {
     if (!command.starts_with(pattern.substr(0, star)) || !command.ends_with(pattern.substr(star + 1)))
       continue;
     const std::string_view word = command.substr(star, command.size() - pattern.size() + 1);
-    if (word.find(' ') == std::string_view::npos) return std::string(call).replace(call.find('*'), 1, word);
+    if (!word.contains(' ')) return std::string(call).replace(call.find('*'), 1, word);
   }
   return std::nullopt;
 }

@@ -178,9 +178,7 @@ ringkv_code_t ringkv_start_get(ringkv_queue_t* queue, uint64_t tag, ringkv_store
         .start<ringkv::GetResult>(
             tag, required(store, "store").closable,
             [&](const auto& done) { borrow(store)->get(wanted, or_defaults(options).for_get(), done); },
-            [wanted](ringkv::GetResult read) {
-              return new ringkv_entry_t{wanted, std::move(read)};
-            });
+            [wanted](ringkv::GetResult read) { return new ringkv_entry_t{wanted, std::move(read)}; });
   });
 }
 

@@ -55,9 +55,8 @@ class AsioClient final : public Client, public MirrorHost {
   }
 
   Result<RoutingTable> ask_for_routes(Duration timeout) {
-    return result_from<RoutingTable>(await_reply(*this, [&](auto done) {
-      submit({ClientRouting{}, timeout}, std::move(done));
-    }));
+    return result_from<RoutingTable>(
+        await_reply(*this, [&](auto done) { submit({ClientRouting{}, timeout}, std::move(done)); }));
   }
 
  private:

@@ -19,9 +19,7 @@ namespace {
 constexpr size_t kLoginFileBytesMax = size_t{1} << 20;
 constexpr std::string_view kCertificateBegins = "-----BEGIN CERTIFICATE-----";
 
-bool holds_token(std::string_view text) {
-  return text.find("rkt1.") != std::string_view::npos || text.find("rkj1.") != std::string_view::npos;
-}
+bool holds_token(std::string_view text) { return text.contains("rkt1.") || text.contains("rkj1."); }
 
 // Windows PowerShell writes UTF-16. Everything that matters in these files is ASCII.
 std::string without_byte_order_mark(std::string text) {
@@ -61,7 +59,7 @@ Result<Value> read_login_file(std::string_view kind, const std::string& path,
                               Result<Value> (*parse)(std::string_view)) {
   if (Status status = check_local_path(path); !status.ok()) return status;
   const Result<std::string> text = text_of_login_file(path);
-  if (!text.ok() && (holds_token(path) || path.find("-----BEGIN") != std::string::npos))
+  if (!text.ok() && (holds_token(path) || path.contains("-----BEGIN")))
     return invalid_argument(cat("the name of a ", kind, " file is needed, but its content was given"));
   Result<Value> value = text.ok() ? parse(without_blanks(*text)) : Result<Value>(text.status());
   if (value.ok()) return value;
@@ -70,7 +68,7 @@ Result<Value> read_login_file(std::string_view kind, const std::string& path,
 
 Result<std::string> parse_ca(std::string_view text) {
   if (text.starts_with('{')) return invalid_argument("it holds JSON, but PEM certificates are needed");
-  if (text.find(kCertificateBegins) == std::string_view::npos)
+  if (!text.contains(kCertificateBegins))
     return invalid_argument("it holds no PEM certificate; `kvctl tls ca` prints the cluster's");
   std::string pem = std::string(text) + '\n';
   if (const Result<StreamOpener> opener = tls_client_opener({.ca_pem = pem}); !opener.ok())

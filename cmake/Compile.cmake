@@ -14,7 +14,7 @@ function(ringkv_precompiled_headers target)
     <string> <unordered_map> <variant> <vector> ${ARGN})
 endfunction()
 
-# CMake 4 warns of each target that reuses headers which are not precompiled.
+# CMake warns of each target that reuses headers which are not precompiled.
 function(ringkv_reuse_headers target headers)
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     target_precompile_headers(${target} REUSE_FROM ${headers})

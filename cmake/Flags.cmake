@@ -1,5 +1,6 @@
 # Compiler settings. They apply to ringkv's own directories, and never to a parent project.
-set(CMAKE_CXX_STANDARD 20)
+# The public headers need only C++20 (Libraries.cmake).
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
@@ -52,6 +53,10 @@ if(RINGKV_FAST_LINKER AND NOT RINGKV_PROFILE)
   endif()
 endif()
 
+if(RINGKV_STATIC_RUNTIME)
+  add_link_options(-static-libstdc++)
+endif()
+
 # Position-independent code must not keep the compiler from inlining within a file: nobody replaces our functions.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 # A large unit holds both the client and the node. A linker with --gc-sections can then still leave out the node.
@@ -68,10 +73,6 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wthread-safety>)
 if(RINGKV_WERROR)
   add_compile_options(-Werror)
-  if(RINGKV_QUICK_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # With -O1, GCC says this of some correct uses of std::optional. CI keeps the code free of it only for GCC 12.
-    add_compile_options(-Wno-error=maybe-uninitialized)
-  endif()
 endif()
 if(RINGKV_SANITIZE)
   add_compile_options(-fsanitize=${RINGKV_SANITIZE} -fno-sanitize-recover=all)
@@ -80,7 +81,7 @@ if(RINGKV_SANITIZE)
   # The undefined-behaviour checks add millions of pointers, which a position-independent program relocates at each start.
   add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # GCC 12 says these of right code that a sanitizer has rewritten; release builds keep them. -Wtsan is about fences
+    # GCC says these of right code that a sanitizer has rewritten; release builds keep them. -Wtsan is about fences
     # that Asio doesn't need for order.
     add_compile_options(-Wno-maybe-uninitialized -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread
       -Wno-restrict -Wno-tsan)

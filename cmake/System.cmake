@@ -10,8 +10,8 @@ if(NOT RINGKV_HAS_GLIBC)
   message(FATAL_ERROR "ringkv needs the GNU C library, and this compiler uses another one, such as musl.")
 endif()
 
-if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12)
-   OR (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
-  message(FATAL_ERROR "ringkv needs GCC 12 or clang 14 or later, and ${CMAKE_CXX_COMPILER} has version "
+if((CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+   OR (CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "ringkv needs GCC 16 or clang 22 or later, and ${CMAKE_CXX_COMPILER} has version "
     "${CMAKE_CXX_COMPILER_VERSION}. The variable CXX names another compiler for a new build folder.")
 endif()

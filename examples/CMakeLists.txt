@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ringkv_examples C CXX)
 
 # A parent project may have provided ringkv already, with FetchContent or add_subdirectory.

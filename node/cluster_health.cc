@@ -400,7 +400,7 @@ class HealthJudge {
   // An owner that only the next ring has votes before it is complete.
   bool votes(uint16_t owner, Partition partition) const {
     const std::span<const uint16_t> readers = ring_.read_list(partition);
-    const bool is_read = std::find(readers.begin(), readers.end(), owner) != readers.end();
+    const bool is_read = std::ranges::contains(readers, owner);
     return takes_puts(owner) && (!is_read || serves_reads(owner, partition));
   }
 

@@ -150,8 +150,7 @@ class Peer final : public Db, public MirrorHost, private LoopHandler {
     runtime_.post([this] {
       become_thread_of(*this);
       // The commit thread may run turns too.
-      runtime_.run(
-          Lane::kCommit, [this] { become_thread_of(*this); }, [] {});
+      runtime_.run(Lane::kCommit, [this] { become_thread_of(*this); }, [] {});
     });
     runtime_.post([&] {
       node_->start([this, &options, &ready](Status status) {

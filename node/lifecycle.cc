@@ -9,7 +9,7 @@
 namespace ringkv {
 
 void Lifecycle::go(std::initializer_list<Phase> from, Phase to) {
-  CHECK(std::find(from.begin(), from.end(), phase_) != from.end());
+  CHECK(std::ranges::contains(from, phase_));
   phase_ = to;
 }
 

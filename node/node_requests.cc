@@ -32,13 +32,13 @@ std::string subject_of(const ClientScan&) { return "the page"; }
 const std::string& bucket_needed_by(const ClientChangeBucket& request) { return request.name; }
 const std::string& bucket_needed_by(const ClientDropBucket& request) { return request.name; }
 template <class Request>
-requires std::is_same_v<decltype(Request::bucket), std::string>
-const std::string& bucket_needed_by(const Request& request) { return request.bucket; }
+  requires std::is_same_v<decltype(Request::bucket), std::string>
+const std::string& bucket_needed_by(const Request& request) {
+  return request.bucket;
+}
 
 template <class Request>
-constexpr bool kNamesBucket = requires(const Request& request) {
-  bucket_needed_by(request);
-};
+constexpr bool kNamesBucket = requires(const Request& request) { bucket_needed_by(request); };
 
 // Returns an empty name if the ring has all the buckets that the request needs.
 template <class Request>

@@ -120,7 +120,7 @@ Status AuditFile::write_lines(std::string_view text) {
 Status AuditFile::open_file() {
   // Without O_NONBLOCK, opening a named pipe would wait for a reader.
   descriptor_ = ::open(settings_.path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK, 0600);
-  struct stat facts {};
+  struct stat facts{};
   if (descriptor_ < 0 || ::fstat(descriptor_, &facts) != 0 || ::fcntl(descriptor_, F_SETFL, O_APPEND) != 0)
     return file_error("open", settings_.path);
   if (facts.st_size == 0 && S_ISREG(facts.st_mode)) give_to_store_user(settings_.path);

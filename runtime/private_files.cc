@@ -33,7 +33,7 @@ Result<std::string> read_unless_mode_has(const fs::path& path, mode_t refused_bi
   const auto unreadable = [&] { return invalid_argument(file_error("read", path).message()); };
   // Without O_NONBLOCK, opening a named pipe would wait for a writer.
   const FileDescriptor file = FileDescriptor::open(path, O_RDONLY | O_NONBLOCK);
-  struct stat facts {};
+  struct stat facts{};
   if (!file || ::fstat(file.number(), &facts) != 0) return unreadable();
   if (!S_ISREG(facts.st_mode))
     return invalid_argument(cat("can't read ", path.string(), ": it is not a regular file"));
@@ -70,7 +70,7 @@ Result<std::string> read_secret_file(const fs::path& path) {
 }
 
 bool may_exist(const fs::path& path) {
-  struct stat facts {};
+  struct stat facts{};
   return ::lstat(path.c_str(), &facts) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 

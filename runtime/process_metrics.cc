@@ -63,7 +63,7 @@ uint64_t resident_bytes() {
 }
 
 size_t open_descriptors() {
-  struct stat folder {};
+  struct stat folder{};
   if (::stat("/proc/self/fd", &folder) == 0 && folder.st_size > 0) return static_cast<size_t>(folder.st_size);
   const std::string status = read_proc_file("/proc/self/status");
   const size_t line = status.find("FDSize:");

@@ -38,9 +38,7 @@ WatchedSocket::Steps WatchedSocket::take_due(SocketPoller::Readiness readiness) 
 
 // Watching less can't fail, because it needs no memory.
 void WatchedSocket::stop_watching_the_rest() {
-  const auto is_awaited = [this](Stream::Wait wait) {
-    return std::find(waits_.begin(), waits_.end(), wait) != waits_.end();
-  };
+  const auto is_awaited = [this](Stream::Wait wait) { return std::ranges::contains(waits_, wait); };
   (void)watch({is_awaited(Stream::Wait::kReadable), is_awaited(Stream::Wait::kWritable)});
 }
 

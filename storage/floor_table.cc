@@ -420,9 +420,8 @@ FloorTail FloorTable::tail(Partition partition, const VersionVector& own_lives) 
 
 void FloorTable::lift_limit(Partition partition) {
   const VersionVector& floor = partitions_[partition].floor;
-  const bool has_closed = std::all_of(closed_.begin(), closed_.end(), [&](const Actor& actor) {
-    return floor.covers({actor, UINT64_MAX});
-  });
+  const bool has_closed = std::all_of(closed_.begin(), closed_.end(),
+                                      [&](const Actor& actor) { return floor.covers({actor, UINT64_MAX}); });
   if (!has_closed || !floor.covers(limits_.at(partition))) return;
   limits_.erase(partition);
   is_limited_[partition] = false;

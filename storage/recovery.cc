@@ -144,9 +144,8 @@ Result<RecoveredStore> recover_store(Engine& engine, uint32_t partitions, const 
 }
 
 Floor claimed_boots(Floor past_boots, const FloorTable& floors) {
-  past_boots.vector.erase_if([&](const VersionVector::Entry& entry) {
-    return floors.outgrown().covers({entry.actor, 1});
-  });
+  past_boots.vector.erase_if(
+      [&](const VersionVector::Entry& entry) { return floors.outgrown().covers({entry.actor, 1}); });
   return past_boots;
 }
 

@@ -7,7 +7,7 @@
 namespace ringkv {
 
 std::string HostPort::to_text() const {
-  const bool ipv6 = host.find(':') != std::string::npos;
+  const bool ipv6 = host.contains(':');
   return (ipv6 ? '[' + host + ']' : host) + ':' + std::to_string(port);
 }
 
@@ -21,7 +21,7 @@ Result<HostPort> host_port_from(std::string_view address) {
   std::string_view host = address.substr(0, colon);
   if (host.size() >= 2 && host.front() == '[' && host.back() == ']') {
     host = host.substr(1, host.size() - 2);
-  } else if (host.find(':') != std::string_view::npos) {
+  } else if (host.contains(':')) {
     return wrong("has an IPv6 address without [brackets]");
   }
   if (host.empty()) return wrong("has no host");

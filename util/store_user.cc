@@ -27,7 +27,7 @@ StoresOfOthers& stores_of_others() {
 }  // namespace
 
 std::optional<std::pair<uid_t, gid_t>> store_user_of(const std::filesystem::path& directory) {
-  struct stat owned {};
+  struct stat owned{};
   if (::lstat((directory / "IDENTITY").c_str(), &owned) == 0 ||
       (::geteuid() == 0 && ::stat(directory.c_str(), &owned) == 0))
     return std::pair(owned.st_uid, owned.st_gid);

@@ -36,4 +36,5 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - run: tools/install-toolchain
       - run: .ci/run

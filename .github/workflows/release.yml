@@ -31,6 +31,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - run: tools/install-toolchain
       - run: .ci/run
       - run: tools/release --arm64
       # .ci/run has tested a build with less optimisation.

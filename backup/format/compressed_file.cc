@@ -52,11 +52,9 @@ Result<size_t> CompressedReader::read(char* buffer, size_t bytes_max) {
     }
     if (has_ended_) return corruption("it has bytes after the end of its compressed stream");
     const std::string_view input(buffer_.data() + used_, filled_ - used_);
-    const auto progress = std::visit(
-        [&](auto& decompressor) {
-          return decompressor.decompress(input, {buffer, bytes_max});
-        },
-        decompressor_);
+    const auto progress =
+        std::visit([&](auto& decompressor) { return decompressor.decompress(input, {buffer, bytes_max}); },
+                   decompressor_);
     if (progress.status().code() == StatusCode::kCorruption)
       return corruption("its compressed stream is damaged");
     if (!progress.ok()) return progress.status();

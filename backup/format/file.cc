@@ -29,7 +29,7 @@ Result<File> File::open(const std::string& path) {
     return errno == ENOENT || errno == ENOTDIR ? corruption("it is missing")
                                                : file_error("open", path, errno);
   File file(descriptor, path);
-  struct stat about {};
+  struct stat about{};
   if (::fstat(descriptor, &about) != 0) return file_error("open", path, errno);
   if (!S_ISREG(about.st_mode)) return corruption("it isn't a regular file");
   return file;

@@ -186,7 +186,7 @@ std::string LineReader::read_string(size_t bytes_max) {
   expect("\"");
   while (has(1) && !accept("\"")) {
     const std::string_view piece = unread().substr(0, unread().find('"'));
-    if (text.size() + piece.size() > bytes_max || piece.find('\n') != std::string_view::npos) {
+    if (text.size() + piece.size() > bytes_max || piece.contains('\n')) {
       fail("a string is too long, or has no end");
       return {};
     }
@@ -219,7 +219,7 @@ uint64_t LineReader::read_number() {
 }
 
 void LineReader::skip_line() {
-  while (has(1) && unread().find('\n') == std::string_view::npos) begin_ = end_;
+  while (has(1) && !unread().contains('\n')) begin_ = end_;
   if (has(1)) begin_ += unread().find('\n');
   expect("\n");
   is_inside_line_ = false;

@@ -41,7 +41,7 @@ Status check_restore_options(const RestoreOptions& options) {
 Status check_may_restore(Admin admin) {
   const Result<CallerInfo> caller = admin.whoami();
   if (!caller.ok()) return caller.status();
-  if (std::find(caller->roles.begin(), caller->roles.end(), "admin") != caller->roles.end()) return {};
+  if (std::ranges::contains(caller->roles, "admin")) return {};
   return forbidden(cat("a restore needs the role admin, which ", display_key(caller->name), " doesn't have"));
 }
 

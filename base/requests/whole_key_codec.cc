@@ -165,7 +165,7 @@ bool may_be_left_by_import(const WholeKey& found, const WholeKey& whole) {
     count += entries_of_first_part(sent.subspan(count));
   sent = sent.first(count);
   const auto is_imported = [&whole](const Sibling& sibling) {
-    return std::find(whole.siblings.begin(), whole.siblings.end(), sibling) != whole.siblings.end();
+    return std::ranges::contains(whole.siblings, sibling);
   };
   return found.type == whole.type &&
          std::equal(found.entries.begin(), found.entries.end(), sent.begin(), sent.end()) &&

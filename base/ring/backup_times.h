@@ -19,7 +19,7 @@ struct BackupTimes {
 };
 
 struct BackupTimeKind {
-  uint64_t BackupTimes::*time;
+  uint64_t BackupTimes::* time;
   std::string_view stored_key;  // in the family `meta`, with decimal digits as its value
   const char* statistic;
   const char* help;

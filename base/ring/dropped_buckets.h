@@ -15,7 +15,7 @@ inline bool may_have_been_dropped(const RingDescription& ring, std::string_view 
       std::count_if(ring.buckets.begin(), ring.buckets.end(),
                     [](const BucketDescription& bucket) { return bucket.generation != 0; });
   return ring.dropped_names.size() + static_cast<size_t>(made_later) >= kDroppedNamesMax ||
-         std::find(ring.dropped_names.begin(), ring.dropped_names.end(), name) != ring.dropped_names.end();
+         std::ranges::contains(ring.dropped_names, name);
 }
 
 }  // namespace ringkv

@@ -21,10 +21,8 @@ Result<IndexField> parse_index_field(std::string_view text) {
   const auto is_control = [](char byte) { return static_cast<uint8_t>(byte) < ' ' || byte == '\x7f'; };
   if (name.empty() || name.size() > kFieldNameBytesMax)
     return invalid_argument(cat("must have a name of 1 to ", kFieldNameBytesMax, " bytes"));
-  if (name.find(':') != std::string_view::npos)
-    return invalid_argument("has an unknown type; write NAME for text, or NAME:number");
-  if (name.find('.') != std::string_view::npos)
-    return invalid_argument("has a dot, but only top-level fields can be indexed");
+  if (name.contains(':')) return invalid_argument("has an unknown type; write NAME for text, or NAME:number");
+  if (name.contains('.')) return invalid_argument("has a dot, but only top-level fields can be indexed");
   if (name.find(',') != std::string_view::npos)
     return invalid_argument("has a comma; give each field by itself");
   if (!is_utf8(name) || std::any_of(name.begin(), name.end(), is_control))

@@ -67,7 +67,7 @@ ApiToken read_api_token(ByteReader& in) {
 }
 
 template <class Element, class Field>
-const Element* find_by_field(const std::vector<Element>& list, Field Element::*field, Field wanted) {
+const Element* find_by_field(const std::vector<Element>& list, Field Element::* field, Field wanted) {
   const auto found =
       std::find_if(list.begin(), list.end(), [&](const Element& one) { return one.*field == wanted; });
   return found == list.end() ? nullptr : &*found;
@@ -147,13 +147,11 @@ RingSecurity read_ring_security(ByteReader& in) {
                    in.varint(),
                    in.varint()};
   });
-  security.retired = read_list(in, kRetiredNamesMax, [&in] {
-    return RetiredName{read_security_name(in), in.varint()};
-  });
+  security.retired =
+      read_list(in, kRetiredNamesMax, [&in] { return RetiredName{read_security_name(in), in.varint()}; });
   security.tokens = read_list(in, kApiTokensMax, [&in] { return read_api_token(in); });
-  security.join_tokens = read_list(in, kJoinTokensMax, [&in] {
-    return JoinToken{in.u64(), read_secret_hash(in), in.varint()};
-  });
+  security.join_tokens =
+      read_list(in, kJoinTokensMax, [&in] { return JoinToken{in.u64(), read_secret_hash(in), in.varint()}; });
   return security;
 }
 

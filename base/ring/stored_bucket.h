@@ -46,7 +46,7 @@ inline std::string_view group_of_key(std::string_view key, Separator separator) 
 
 // Whether all keys that begin with this prefix belong to one group.
 inline bool names_group(std::string_view prefix, Separator separator) {
-  return separator && prefix.find(*separator) != std::string_view::npos;
+  return separator && prefix.contains(*separator);
 }
 
 inline std::string stored_bucket(const std::string& name, uint64_t generation, Separator separator = {}) {

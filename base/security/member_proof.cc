@@ -14,8 +14,7 @@ Status check_certificate_name(const RingSecurity& security, std::string_view nam
                               const VerifiedIdentity& proved) {
   if (!proved.problem.empty()) return forbidden(cat("its certificate is not valid: ", proved.problem));
   const std::string wanted = member_dns_name(name, security.domain);
-  if (std::find(proved.dns_names.begin(), proved.dns_names.end(), wanted) != proved.dns_names.end())
-    return {};
+  if (std::ranges::contains(proved.dns_names, wanted)) return {};
   return forbidden(cat("its certificate does not have the DNS name ", wanted));
 }
 

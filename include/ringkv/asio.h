@@ -13,9 +13,6 @@
 // A cancelled call ends with StatusReason::kWaitCancelled. The code is UNKNOWN_OUTCOME if a write has been
 // sent, and otherwise UNAVAILABLE. Only a terminal cancellation ends a write.
 //
-// With GCC 12, options and the entries of an atomic write must be a variable. So must a lambda that captures
-// a string or the like by value.
-//
 // The store must stay alive while the executor runs calls. The execution context may end while some are under
 // way.
 #pragma once
@@ -40,6 +37,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -78,8 +76,6 @@ class AsioTransaction {
 // A handle that is cheap to copy. Any thread may use it, and a call doesn't need it once it has been made.
 class AsioStore {
   using Awaited = boost::asio::use_awaitable_t<>;
-  template <class T>
-  using Named = asio_detail::Named<T>;
 
   // The calls below need the types that these return, so they come first.
   template <class T, class Token, class... Arguments>
@@ -117,113 +113,104 @@ class AsioStore {
   // ---- Single keys
 
   template <class Token = Awaited>
-  auto put(std::string_view key, std::string_view value, Named<PutOptions> options = {},
-           Token&& token = {}) const {
+  auto put(std::string_view key, std::string_view value, PutOptions options = {}, Token&& token = {}) const {
     return write<Result<PutReceipt>>(std::forward<Token>(token), &AsyncCall::put, std::string(key),
-                                     std::string(value), named<PutOptions>(std::move(options)));
+                                     std::string(value), named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto get(std::string_view key, Named<GetOptions> options = {}, Token&& token = {}) const {
+  auto get(std::string_view key, GetOptions options = {}, Token&& token = {}) const {
     return read<Result<GetResult>>(std::forward<Token>(token), &AsyncCall::get, std::string(key),
-                                   named<GetOptions>(std::move(options)));
+                                   named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto remove(std::string_view key, Named<PutOptions> options = {}, Token&& token = {}) const {
+  auto remove(std::string_view key, PutOptions options = {}, Token&& token = {}) const {
     return write<Result<PutReceipt>>(std::forward<Token>(token), &AsyncCall::remove, std::string(key),
-                                     named<PutOptions>(std::move(options)));
+                                     named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto exists(std::string_view key, Named<GetOptions> options = {}, Token&& token = {}) const {
+  auto exists(std::string_view key, GetOptions options = {}, Token&& token = {}) const {
     return read<Result<bool>>(std::forward<Token>(token), &AsyncCall::exists, std::string(key),
-                              named<GetOptions>(std::move(options)));
+                              named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto update(std::string_view key, std::vector<Operation> operations, Named<UpdateOptions> options = {},
+  auto update(std::string_view key, std::vector<Operation> operations, UpdateOptions options = {},
               Token&& token = {}) const {
     return write<Result<UpdateResult>>(std::forward<Token>(token), &AsyncCall::update, std::string(key),
-                                       std::move(operations), named<UpdateOptions>(std::move(options)));
+                                       std::move(operations), named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto increment(std::string_view key, int64_t amount = 1, Named<UpdateOptions> options = {},
+  auto increment(std::string_view key, int64_t amount = 1, UpdateOptions options = {},
                  Token&& token = {}) const {
     return write<Result<int64_t>>(std::forward<Token>(token), &AsyncCall::increment, std::string(key), amount,
-                                  named<UpdateOptions>(std::move(options)));
+                                  named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto atomic(Named<std::vector<AtomicEntry>> entries, Named<AtomicOptions> options = {},
-              Token&& token = {}) const {
+  auto atomic(std::vector<AtomicEntry> entries, AtomicOptions options = {}, Token&& token = {}) const {
     return write<Result<AtomicResult>>(std::forward<Token>(token), &AsyncCall::atomic,
                                        static_cast<std::vector<AtomicEntry>>(std::move(entries)),
-                                       named<AtomicOptions>(std::move(options)));
+                                       named(std::move(options)));
   }
   template <class Function, class Token = Awaited>
-  auto modify(std::string_view key, Function&& function, Named<ModifyOptions> options = {},
+  auto modify(std::string_view key, Function&& function, ModifyOptions options = {},
               Token&& token = {}) const {
-    return write<Result<PutReceipt>>(
-        std::forward<Token>(token), &AsyncCall::modify, std::string(key),
-        Store::Modifier(asio_detail::checked_function(std::forward<Function>(function))),
-        named<ModifyOptions>(std::move(options)));
+    return write<Result<PutReceipt>>(std::forward<Token>(token), &AsyncCall::modify, std::string(key),
+                                     Store::Modifier(std::forward<Function>(function)),
+                                     named(std::move(options)));
   }
 
   // `function` is a coroutine that takes an AsioTransaction& and returns awaitable<Status>.
   template <class Function, class Token = Awaited>
-  auto transact(Function&& function, Named<TransactOptions> options = {}, Token&& token = {}) const {
+  auto transact(Function&& function, TransactOptions options = {}, Token&& token = {}) const {
     const auto start = [](auto& operation, auto kept, TransactOptions complete) {
       operation.call().transact(runs_of(operation, std::move(kept)), std::move(complete),
                                 operation.completion());
     };
     return asio_detail::initiate<Status>(place_, asio_detail::kCancelsWrite, std::forward<Token>(token),
-                                         start,
-                                         asio_detail::checked_function(std::forward<Function>(function)),
-                                         named<TransactOptions>(std::move(options)));
+                                         start, std::forward<Function>(function), named(std::move(options)));
   }
 
   // ---- Many keys
 
   template <class Token = Awaited>
-  auto get_many(std::vector<std::string> keys, Named<GetOptions> options = {}, Token&& token = {}) const {
+  auto get_many(std::vector<std::string> keys, GetOptions options = {}, Token&& token = {}) const {
     return read<std::vector<Result<GetResult>>>(std::forward<Token>(token), &AsyncCall::get_many,
-                                                std::move(keys), named<GetOptions>(std::move(options)));
+                                                std::move(keys), named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto put_many(std::vector<PutEntry> entries, Named<PutOptions> options = {}, Token&& token = {}) const {
+  auto put_many(std::vector<PutEntry> entries, PutOptions options = {}, Token&& token = {}) const {
     return write<std::vector<Result<PutReceipt>>>(std::forward<Token>(token), &AsyncCall::put_many,
-                                                  std::move(entries), named<PutOptions>(std::move(options)));
+                                                  std::move(entries), named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto scan(Named<ScanOptions> options = {}, Token&& token = {}) const {
-    return read<Result<ScanPage>>(std::forward<Token>(token), &AsyncCall::scan,
-                                  named<ScanOptions>(std::move(options)));
+  auto scan(ScanOptions options = {}, Token&& token = {}) const {
+    return read<Result<ScanPage>>(std::forward<Token>(token), &AsyncCall::scan, named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto count(Named<CountOptions> options = {}, Token&& token = {}) const {
-    return read<Result<uint64_t>>(std::forward<Token>(token), &AsyncCall::count,
-                                  named<CountOptions>(std::move(options)));
+  auto count(CountOptions options = {}, Token&& token = {}) const {
+    return read<Result<uint64_t>>(std::forward<Token>(token), &AsyncCall::count, named(std::move(options)));
   }
   // Calls `visit` with each ScanEntry& of all pages, until it returns false. The handler gets a Status.
   template <class Function, class Token = Awaited>
-  auto scan_all(Function&& visit, Named<ScanOptions> options = {}, Token&& token = {}) const {
-    return write<Status>(
-        std::forward<Token>(token), &AsyncCall::scan_all, named<ScanOptions>(std::move(options)),
-        std::function<bool(ScanEntry&)>(asio_detail::checked_function(std::forward<Function>(visit))));
+  auto scan_all(Function&& visit, ScanOptions options = {}, Token&& token = {}) const {
+    return write<Status>(std::forward<Token>(token), &AsyncCall::scan_all, named(std::move(options)),
+                         std::function<bool(ScanEntry&)>(std::forward<Function>(visit)));
   }
 
   // ---- Waiting for changes
 
   template <class Token = Awaited>
-  auto watch(std::string_view key, Named<WatchOptions> options = {}, Token&& token = {}) const {
+  auto watch(std::string_view key, WatchOptions options = {}, Token&& token = {}) const {
     return read<Result<WatchResult>>(std::forward<Token>(token), &AsyncCall::watch, std::string(key),
-                                     named<WatchOptions>(std::move(options)));
+                                     named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto watch_group(Named<GroupWatchOptions> options, Token&& token = {}) const {
+  auto watch_group(GroupWatchOptions options, Token&& token = {}) const {
     return read<Result<GroupChanges>>(std::forward<Token>(token), &AsyncCall::watch_group,
-                                      named<GroupWatchOptions>(std::move(options)));
+                                      named(std::move(options)));
   }
   template <class Token = Awaited>
-  auto mirror(Named<MirrorOptions> options, Token&& token = {}) const {
-    return read<Result<Mirror>>(std::forward<Token>(token), &AsyncCall::mirror,
-                                named<MirrorOptions>(std::move(options)));
+  auto mirror(MirrorOptions options, Token&& token = {}) const {
+    return read<Result<Mirror>>(std::forward<Token>(token), &AsyncCall::mirror, named(std::move(options)));
   }
   template <class Token = Awaited>
   auto changes(Mirror& mirror, std::chrono::milliseconds wait = kWaitDefault, Token&& token = {}) const {
@@ -269,10 +256,8 @@ class AsioStore {
   // The call ends when the job has returned or thrown, when it is cancelled, or when the lock can never be
   // acquired. It has then released the lock. The job's exception passes through.
   template <class Job>
-  boost::asio::awaitable<Status> run_alone(std::string_view name, Job&& job,
-                                           Named<LockOptions> options = {}) const {
-    return run_while_held(*this, std::string(name), asio_detail::checked_function(std::forward<Job>(job)),
-                          named<LockOptions>(std::move(options)));
+  boost::asio::awaitable<Status> run_alone(std::string_view name, Job&& job, LockOptions options = {}) const {
+    return run_while_held(*this, std::string(name), std::forward<Job>(job), named(std::move(options)));
   }
 
   // ---- The peer

@@ -7,13 +7,17 @@
 #error "ringkv/asio.h needs Boost 1.81 or later"
 #endif
 
+// Older releases can destroy a temporary argument in a co_await expression twice.
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 16
+#error "ringkv/asio.h needs GCC 16 or later"
+#endif
+
 #include <chrono>
 #include <functional>
 #include <list>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <type_traits>
 #include <utility>
 // Boost 1.81 uses std::exchange without including its header, so these must come last.
 #include <boost/asio/any_io_executor.hpp>
@@ -31,40 +35,6 @@
 namespace ringkv::asio_detail {
 
 namespace asio = boost::asio;
-
-// GCC 12 destroys a temporary struct or lambda twice if it stands in a co_await expression, and that includes
-// default arguments. With that compiler, a call therefore takes only options and functions that have a name.
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-template <class T>
-class Named {
- public:
-  Named() = default;
-  Named(const T& value) : value_(&value) {}  // NOLINT
-  Named(const T&&) = delete;                 // GCC 12 needs the options in a variable.
-
-  operator T() const { return value_ == nullptr ? T() : *value_; }  // NOLINT
-
- private:
-  const T* value_ = nullptr;
-};
-
-template <class Function>
-inline constexpr bool kIsSafeArgument =
-    std::is_lvalue_reference_v<Function> || std::is_trivially_destructible_v<Function>;
-#else
-template <class T>
-using Named = T;
-
-template <class Function>
-inline constexpr bool kIsSafeArgument = true;
-#endif
-
-template <class Function>
-std::decay_t<Function> checked_function(Function&& function) {
-  static_assert(kIsSafeArgument<Function>,
-                "GCC 12 can destroy this function twice. Put it into a variable, or capture by reference.");
-  return std::forward<Function>(function);
-}
 
 // Owns the operations that are under way. If the execution context ends first, it drops them, so that a later
 // answer of the store finds nobody to call.

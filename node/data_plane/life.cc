@@ -724,8 +724,7 @@ void Life::save_and_flush(std::function<void(Status)> done) {
 
 void Life::end_compactions() {
   if (!is_reclaiming()) return;
-  jobs_.run(
-      Lane::kCommit, [](Engine& engine) { engine.end_compactions(); }, [] {});
+  jobs_.run(Lane::kCommit, [](Engine& engine) { engine.end_compactions(); }, [] {});
 }
 
 void Life::measure_disk(std::function<void(DiskSpace)> done) {
@@ -760,8 +759,7 @@ void Life::reclaim_all(std::function<void(Result<CompactReport>)> done) {
   ++reclaims_begun_;
   store_.require_sync();
   committer_.after_commit([this, report, finish = std::move(finish)] {
-    jobs_.run(
-        Lane::kRead, [report](Engine& engine) { *report = compact_store(engine); }, finish);
+    jobs_.run(Lane::kRead, [report](Engine& engine) { *report = compact_store(engine); }, finish);
   });
 }
 

@@ -92,7 +92,7 @@ class Life final : public DataPlane, private Committer::Observer {
 
   // Requests that need the cores of this life.
   template <class Request>
-  requires std::is_object_v<Request>  // Only rvalues are taken.
+    requires std::is_object_v<Request>  // Only rvalues are taken.
   void on_request(const Arrival& arrival, Request&& request) {
     if constexpr (requires { idleness_.on_request(request, arrival.now); })
       idleness_.on_request(request, arrival.now);

@@ -63,9 +63,7 @@ struct StaleAnswer<RegisterRead> {
   using Type = RegisterReadReply;
 };
 template <class Body>
-constexpr bool kIsRequest = requires {
-  typename StaleAnswer<Body>::Type;
-};
+constexpr bool kIsRequest = requires { typename StaleAnswer<Body>::Type; };
 
 size_t bytes_of(const PeerMessage& message) {
   constexpr size_t kAnyBytes = 256;

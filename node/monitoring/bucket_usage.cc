@@ -149,7 +149,7 @@ void BucketUsage::add_metrics(const NodeSight& node, Metrics& metrics) {
       }
     }
   }
-  const auto add = [&](const std::string& name, uint64_t RowCounts::*figure, std::string_view help) {
+  const auto add = [&](const std::string& name, uint64_t RowCounts::* figure, std::string_view help) {
     for (const auto& [label, counts] : series)
       metrics.gauge(name, with_unbuilt(counts.*figure, coverage), help).labels = {{"bucket", label}};
   };

@@ -196,7 +196,7 @@ std::vector<MemberFigures> member_figures(const NodeSight& node) {
 
 void add_members(const NodeSight& node, Metrics& metrics) {
   const std::vector<MemberFigures> members = member_figures(node);
-  const auto add = [&](const std::string& name, double MemberFigures::*figure, std::string_view help) {
+  const auto add = [&](const std::string& name, double MemberFigures::* figure, std::string_view help) {
     for (const MemberFigures& member : members) {
       Metric& metric = metrics.gauge(name, 0, help);
       metric.value = member.*figure;

@@ -44,10 +44,7 @@ Monitor::Monitor(Sources sources, HttpRoutes& routes)
   routes.add({.method = "GET",
               .path = "/healthz",
               .role = Role::kNone,
-              .handle =
-                  [](const HttpCallPtr& call) {
-                    call->respond({.body = one_line({{"alive", true}})});
-                  },
+              .handle = [](const HttpCallPtr& call) { call->respond({.body = one_line({{"alive", true}})}); },
               .is_probe = true});
   routes.add({.method = "GET",
               .path = "/readyz",

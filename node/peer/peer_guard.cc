@@ -105,7 +105,7 @@ Status PeerGuard::check_seed(const VerifiedIdentity& proved) const {
   if (proved.roots.empty() && settings_.domain.empty())
     return unavailable(
         "it has no certificate of a cluster: it is not a member yet, or its cluster's TLS mode is off");
-  if (std::find(proved.roots.begin(), proved.roots.end(), settings_.join_root) == proved.roots.end()) {
+  if (!std::ranges::contains(proved.roots, settings_.join_root)) {
     return forbidden(
                "the join token belongs to another cluster, or was made before the CA was rotated. "
                "That node's certificate does not lead to the CA that the token names, "

@@ -28,7 +28,7 @@ Result<std::vector<Grant>> grants_from(const std::vector<std::string>& roles) {
   for (const std::string& role : roles) {
     const Result<Grant> grant = grant_from(role);
     if (!grant.ok()) return grant.status();
-    if (std::find(grants.begin(), grants.end(), *grant) == grants.end()) grants.push_back(*grant);
+    if (!std::ranges::contains(grants, *grant)) grants.push_back(*grant);
   }
   return grants;
 }

@@ -58,15 +58,11 @@ class SharedDb final : public Db, public MirrorHost {
                 holder_.on_served(is_served);
               }) {}
 
-// At -O1, GCC 12 takes the operator below for a mismatch with the global `new`, and reports that here.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
   ~SharedDb() override {
     CHECK(!is_thread_of(*this));  // a callback must not destroy its store
     closing_at_exit_.reset();
     (void)close();
   }
-#pragma GCC diagnostic pop
 
   // The destructor would wait for threads that a child of fork() lacks.
   static void operator delete(SharedDb* db, std::destroying_delete_t) {
@@ -100,9 +96,8 @@ class SharedDb final : public Db, public MirrorHost {
   uint64_t epoch() const override {
     if (process_.is_inherited() || is_closed_) return 0;
     auto& self = const_cast<SharedDb&>(*this);
-    await_reply(self, [&](auto done) {
-      self.submit({ClientBuckets{}, kRequestTimeoutDefault}, std::move(done));
-    });
+    await_reply(self,
+                [&](auto done) { self.submit({ClientBuckets{}, kRequestTimeoutDefault}, std::move(done)); });
     return epoch_;
   }
 

@@ -1,6 +1,7 @@
 """What the tarball and the image have in common: the version, the static programs and their licences."""
 import dataclasses
 import os
+import re
 import string
 import tempfile
 from collections.abc import Sequence
@@ -15,6 +16,8 @@ from .licenses import Package, notices, owners, unpacked_owners
 HEADER_LIBRARIES = [Path("usr/include", header) for header in (
     "boost/version.hpp", "CLI/CLI.hpp", "fmt/core.h", "nlohmann/json.hpp", "spdlog/spdlog.h", "toml++/toml.h",
     "xxhash.h")]
+# GCC need not come from Debian, and the licence of these files requires no notice.
+GCC_RUNTIME = re.compile(r"lib(stdc\+\+|gcc|gcc_eh|atomic|atomic_asneeded)\.a|crt(begin|end)[ST]?\.o")
 
 
 def release_time() -> int:
@@ -34,7 +37,8 @@ def linked_files(program: Path) -> set[Path]:
     lines = program.with_suffix(".inputs").read_text().splitlines()
     inputs = {Path(line.removesuffix(":")) for line in lines if line.endswith(":")}
     # Relative paths are our own files. Link-time optimisation adds temporary objects, which are gone by now.
-    return {path.resolve() for path in inputs if path.is_absolute() and path.exists()}
+    return {path.resolve() for path in inputs
+            if path.is_absolute() and path.exists() and not GCC_RUNTIME.fullmatch(path.name)}
 
 
 def stripped(program: Path, architecture: Architecture) -> File:

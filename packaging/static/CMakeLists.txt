@@ -16,6 +16,11 @@ endif()
 # and the other programs need the preset dist, in which the linker can drop the code that refers to them.
 set(node_archives -lrocksdb -lgflags -lsnappy -lbz2 -llz4)
 
+# A libstdc++ that was built for an older glibc, as conda-forge's is, refers to these weakly. The linker would leave them null.
+set(weakly_used cond_broadcast cond_destroy cond_signal cond_wait create detach getspecific join key_create key_delete
+  mutex_lock mutex_unlock once rwlock_rdlock rwlock_unlock rwlock_wrlock setspecific)
+list(TRANSFORM weakly_used PREPEND LINKER:--undefined=pthread_)
+
 # ringkv_static_program(NAME [LIBRARY …] [ARCHIVES ARCHIVE …]): only this program needs the LIBRARYs. Its part of
 # libringkv needs the ARCHIVEs.
 function(ringkv_static_program name)
@@ -30,7 +35,7 @@ function(ringkv_static_program name)
   add_dependencies(${target} ${name})
   # tools/release reads the list of inputs to find the licences.
   # lld would link glibc's mallopt in spite of --wrap, and with it a second malloc.
-  target_link_options(${target} PRIVATE -fuse-ld=bfd -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections
+  target_link_options(${target} PRIVATE -fuse-ld=bfd -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections ${weakly_used}
     LINKER:--wrap=dlopen,--wrap=mallopt LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
 endfunction()
 

@@ -56,7 +56,7 @@ Status BrowserGuard::check_host(const HttpRequest& request) const {
   const std::string* authority = request.header("host");
   if (authority == nullptr) return {};  // HTTP/1.0, which no browser speaks
   const std::string host = comparable_host(without_port(*authority));
-  if (is_ip_literal(host) || std::find(hosts_.begin(), hosts_.end(), host) != hosts_.end()) return {};
+  if (is_ip_literal(host) || std::ranges::contains(hosts_, host)) return {};
   return forbidden(cat("this node doesn't answer to the host name ", display_key(host),
                        ": use its IP address, or allow the name with --http-host"));
 }

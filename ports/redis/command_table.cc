@@ -65,8 +65,7 @@ const RespCommand* find_resp_command(std::string_view name) {
 
 Result<const RespCommand*> resp_command_of(const RespArguments& arguments) {
   const RespCommand* command = find_resp_command(arguments[0]);
-  if (command == nullptr || command->name.find('|') != std::string_view::npos)
-    return resp_unknown_command(arguments);
+  if (command == nullptr || command->name.contains('|')) return resp_unknown_command(arguments);
   if ((command->flags & kRespHasSubcommands) == 0 || arguments.size() == 1) return command;
   command = find_resp_command(cat(command->name, "|", arguments[1]));
   if (command == nullptr) return resp_unknown_subcommand(arguments);

@@ -104,7 +104,7 @@ void reply_hgetall(const RespAnswer& answer, RespWriter& out) {
   }
 }
 
-template <std::string ValueEntry::*kPart>
+template <std::string ValueEntry::* kPart>
 void reply_parts(const RespAnswer& answer, RespWriter& out) {
   out.array(answered_entries(answer).size());
   for (const ValueEntry& entry : answered_entries(answer)) out.bulk(entry.*kPart);

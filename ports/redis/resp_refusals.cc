@@ -86,7 +86,7 @@ bool resp_is_probe(std::span<const std::string> arguments) {
       "module list",       "subscribe __booksleeve_masterchanged"};
   if (arguments.size() < 2) return false;
   const std::string words = lower_case(cat(resp_shown(arguments[0]), " ", resp_shown(arguments[1])));
-  return std::find(kProbes.begin(), kProbes.end(), words) != kProbes.end();
+  return std::ranges::contains(kProbes, words);
 }
 
 std::optional<RespRefusalFound> resp_refusal_in(std::string_view error, std::string_view command,

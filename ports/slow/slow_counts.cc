@@ -54,7 +54,7 @@ std::string SlowCounts::summary_of(const Minute& minute) {
              "; see `kvctl slow`");
 }
 
-std::vector<SlowCount> SlowCounts::sums_of(Counters Minute::*counters) const {
+std::vector<SlowCount> SlowCounts::sums_of(Counters Minute::* counters) const {
   std::vector<SlowCount> sums;
   std::map<std::string_view, size_t> places;
   for (const Minute& minute : minutes_) {

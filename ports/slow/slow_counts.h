@@ -44,7 +44,7 @@ class SlowCounts {
 
   static void count(Counters& counters, std::string_view name, bool has_failed);
   static std::string summary_of(const Minute& minute);
-  std::vector<SlowCount> sums_of(Counters Minute::*counters) const;
+  std::vector<SlowCount> sums_of(Counters Minute::* counters) const;
 
   Log& log_;
   std::deque<Minute> minutes_;  // oldest first

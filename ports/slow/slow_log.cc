@@ -39,7 +39,7 @@ std::string shown_reason(std::string reason, bool may_read_all) {
   const bool is_cut = reason.size() == FinishedRequest::kReasonBytesMax;
   if (!may_read_all) {
     // The cut may lie within quotes.
-    if (is_cut && reason.find('\'') != std::string::npos) reason += '\'';
+    if (is_cut && reason.contains('\'')) reason += '\'';
     reason = without_quoted_text(std::move(reason));
   }
   return without_tokens(std::move(reason)) + (is_cut ? "..." : "");

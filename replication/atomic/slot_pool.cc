@@ -16,7 +16,7 @@ SlotPool::Reach SlotPool::reach_of(const AtomicAttempt& attempt) const {
   std::vector<NodeId> owners = view_.owners_of(partition_of(attempt));
   const size_t away = std::erase_if(owners, [this](NodeId owner) { return !view_.is_reachable(owner); });
   if (away > 0) return owners.size() > away ? Reach::kMajority : Reach::kMinority;
-  const bool is_owner = std::find(owners.begin(), owners.end(), view_.self()) != owners.end();
+  const bool is_owner = std::ranges::contains(owners, view_.self());
   const bool is_near = view_.is_in_own_site(owners.front()) && !view_.is_far(owners.front());
   return is_owner || !is_near ? Reach::kAll : ideal_reach();
 }

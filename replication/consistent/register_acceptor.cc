@@ -135,7 +135,7 @@ RegisterVote RegisterAcceptor::vote(const RegisterAccept& accept, Record arrivin
   Version& version = arriving.versions.front();
   const RegisterBallot promised = std::max(promises_.of(place), ballot_held_in(held));
   if (version.time < promised) return outbid_by<RegisterVote>(promised);
-  const bool is_held = std::find(newest.dots.begin(), newest.dots.end(), version.dot) != newest.dots.end();
+  const bool is_held = std::ranges::contains(newest.dots, version.dot);
   if (!is_held &&
       (held.context.covers(version.dot) || parts_.store.floor_covers(place.partition, version.dot)))
     return outbid_by<RegisterVote>(parts_.store.highest_time());

@@ -25,9 +25,7 @@ uint64_t sum_of_ids(const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
-bool has_node(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
+bool has_node(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::contains(nodes, node); }
 
 RegisterQuorum::RegisterQuorum(const RingView& view, Partition partition)
     : lists_(view.write_lists(partition)),

@@ -89,9 +89,9 @@ bool FormerRanges::is_untaken(Partition partition, const Former& former) const {
   const std::vector<NodeId> owners = view.holders_of(partition);
   // Never nobody: where all owners are lost this is the last copy.
   return former.taken_by.size() < std::max<size_t>(view.holders_to_hear(owners), 1) ||
-         std::any_of(owners.begin(), owners.end(), [&](NodeId owner) {
-           return view.is_reachable(owner) && !former.taken_by.contains(owner);
-         });
+         std::any_of(
+             owners.begin(), owners.end(),
+             [&](NodeId owner) { return view.is_reachable(owner) && !former.taken_by.contains(owner); });
 }
 
 uint32_t FormerRanges::untaken() const {

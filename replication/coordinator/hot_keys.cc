@@ -12,8 +12,7 @@ namespace {
 constexpr uint64_t kHotWindowMicros = 10'000'000;
 
 bool asks_about(const ClientHotKeys& question, const std::string& bucket) {
-  return question.all_buckets ||
-         std::find(question.buckets.begin(), question.buckets.end(), bucket) != question.buckets.end();
+  return question.all_buckets || std::ranges::contains(question.buckets, bucket);
 }
 
 }  // namespace

@@ -12,8 +12,7 @@ bool has_heard_enough(const RingView& view, const PutRequest& put, const std::ve
   const PutRequest::Asked& asked = put.asked();
   // The new owners of a moving partition may lack its earlier writes, so only its present owners count.
   std::vector<NodeId> owners = view.owners_of(asked.place.partition);
-  std::erase_if(
-      owners, [&heard](NodeId owner) { return std::find(heard.begin(), heard.end(), owner) == heard.end(); });
+  std::erase_if(owners, [&heard](NodeId owner) { return !std::ranges::contains(heard, owner); });
   const ScanDemand demand{.bucket = view.ring().description().find_stored_bucket(asked.bucket),
                           .scope = asked.scope,
                           .all_acknowledged = true};

@@ -43,11 +43,11 @@ std::string displayed_key_in(std::string_view storage_key) {
 
 std::string entry_prefix(uint64_t index) {
   std::string prefix;
-  ByteWriter(prefix).u64(__builtin_bswap64(index));
+  ByteWriter(prefix).u64(std::byteswap(index));
   return prefix;
 }
 
-uint64_t index_of_entry(std::string_view entry) { return __builtin_bswap64(ByteReader(entry).u64()); }
+uint64_t index_of_entry(std::string_view entry) { return std::byteswap(ByteReader(entry).u64()); }
 
 std::vector<ValueFields> values_in_record(const BucketDescription& bucket, std::string_view record) {
   std::vector<ValueFields> values;
@@ -73,7 +73,7 @@ std::optional<std::string> entry_of(const IndexDescription& index, const ValueFi
                                     std::string_view key) {
   std::string entry = entry_prefix(index.id);
   if (!value.append_terms(index, entry)) return std::nullopt;
-  ByteWriter(entry).u64(__builtin_bswap64(token));
+  ByteWriter(entry).u64(std::byteswap(token));
   entry += key;
   return entry;
 }

@@ -50,7 +50,7 @@ void append_number_term(TermNumber number, std::string& out) {
   const auto bits = std::bit_cast<uint64_t>(number.nearest);
   const auto rest = static_cast<unsigned>(number.rest + 0x8000);
   ByteWriter writer(out);
-  writer.u64(__builtin_bswap64((bits & kSign) != 0 ? ~bits : bits | kSign));
+  writer.u64(std::byteswap((bits & kSign) != 0 ? ~bits : bits | kSign));
   writer.u8(static_cast<uint8_t>(rest >> 8));
   writer.u8(static_cast<uint8_t>(rest));
 }

@@ -89,10 +89,9 @@ ValueFields ValueFields::of_json(std::span<const IndexDescription> indexes, std:
   ValueFields value(indexes);
   TopLevelFieldReader reader(value.fields_);
   std::string mended;
-  if (json.find("\\u") != std::string_view::npos) json = mended = without_lone_surrogates(json);
+  if (json.contains("\\u")) json = mended = without_lone_surrogates(json);
   // The parser would take a zero byte for the end of the text.
-  if (json.find('\0') == std::string_view::npos &&
-      nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
+  if (!json.contains('\0') && nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
     return value;
   value.fault_ = reader.fault_of(json);
   return value;

@@ -509,9 +509,8 @@ bool Replica::is_under_floor(Partition partition, const RecordHead& head) const 
   const auto covered = [&](const Dot& dot) { return store_.floor_covers(partition, dot); };
   const std::vector<VersionVector::Entry>& entries = head.context.vector.entries();
   return std::all_of(head.dots.begin(), head.dots.end(), covered) &&
-         std::all_of(entries.begin(), entries.end(), [&](const auto& entry) {
-           return covered({entry.actor, entry.counter});
-         });
+         std::all_of(entries.begin(), entries.end(),
+                     [&](const auto& entry) { return covered({entry.actor, entry.counter}); });
 }
 
 // What is held has all that arrives, by the floor where not by its own context.

@@ -75,8 +75,7 @@ void Subscriptions::renew_all(Time now) {
 void Subscriptions::renew_owned_by(NodeId node, Time now) {
   for (auto& [topic, subscription] : topics_) {
     const std::vector<NodeId> holders = view_.holders_of(partition(topic));
-    if (std::find(holders.begin(), holders.end(), node) != holders.end())
-      renew_soon(topic, subscription, now);
+    if (std::ranges::contains(holders, node)) renew_soon(topic, subscription, now);
   }
 }
 

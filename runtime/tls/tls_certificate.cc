@@ -77,7 +77,7 @@ std::vector<std::string> dns_names_of(const Certificate& certificate) {
     if (one->type != GEN_DNS) continue;
     const std::string_view name(reinterpret_cast<const char*>(ASN1_STRING_get0_data(one->d.dNSName)),
                                 static_cast<size_t>(ASN1_STRING_length(one->d.dNSName)));
-    if (name.find('*') == std::string_view::npos) names.push_back(lower_case(name));
+    if (!name.contains('*')) names.push_back(lower_case(name));
   }
   return names;
 }

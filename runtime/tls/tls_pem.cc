@@ -34,7 +34,7 @@ Result<std::vector<std::string>> pem_blocks(std::string_view original, std::stri
     if (label_end != std::string::npos && !label.ends_with(suffix)) continue;
     const size_t end = text.find(kDashes, body_begin);
     const std::string_view body = std::string_view(text).substr(body_begin, end - body_begin);
-    if (label.find("ENCRYPTED") != std::string_view::npos || body.starts_with("Proc-Type:4,ENCRYPTED")) {
+    if (label.contains("ENCRYPTED") || body.starts_with("Proc-Type:4,ENCRYPTED")) {
       return invalid_argument(cat(source, " is encrypted with a passphrase, which ringkv can't ask for: ",
                                   "write a decrypted copy with `openssl pkey`, and give it mode 0600"));
     }

@@ -120,7 +120,7 @@ class PkiKeyring final : public TlsKeyring {
     own->chain = *std::move(path);
     const std::string wanted = member_dns_name(host().node_name, settings_.domain);
     const std::vector<std::string> names = dns_names_of(own->chain.front());
-    if (std::find(names.begin(), names.end(), wanted) == names.end()) {
+    if (!std::ranges::contains(names, wanted)) {
       return invalid_argument(cat(subject, " lacks the DNS name ", wanted,
                                   ", which is this node's name and --tls-domain. It must be a subject ",
                                   "alternative name; a wildcard or a common name does not count"));

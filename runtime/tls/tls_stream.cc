@@ -247,8 +247,7 @@ Result<TlsContext> make_tls_context(const KeyAndChain* own) {
   SSL_CTX_set_default_read_buffer_len(made, kReadAheadBytes);
   // TlsStreamSettings::judge takes the place of OpenSSL's check of the chain.
   SSL_CTX_set_verify(made, SSL_VERIFY_NONE, nullptr);
-  SSL_CTX_set_cert_verify_callback(
-      made, [](X509_STORE_CTX*, void*) { return 1; }, nullptr);
+  SSL_CTX_set_cert_verify_callback(made, [](X509_STORE_CTX*, void*) { return 1; }, nullptr);
   return context;
 }
 

@@ -9,6 +9,7 @@
 #include "storage/buckets/saved_rows.h"
 
 #include <algorithm>
+#include <bit>
 #include <memory>
 #include <optional>
 #include <string>
@@ -31,7 +32,7 @@ struct DecodedRows {
 
 std::string saved_rows_key(Partition partition) {
   std::string key(1, kSavedRowsPrefix);
-  ByteWriter(key).u32(__builtin_bswap32(partition));
+  ByteWriter(key).u32(std::byteswap(partition));
   return key;
 }
 
@@ -120,7 +121,7 @@ Result<RowTable> recover_rows(Engine& engine, const LeafTable& leaves, const Map
       engine.seek(Family::kDigests, std::string(1, kSavedRowsPrefix), std::string(1, kSavedRowsPrefix + 1));
   for (; cursor->valid(); cursor->next()) {
     ByteReader key(cursor->key().substr(1));
-    const Partition partition = __builtin_bswap32(key.u32());
+    const Partition partition = std::byteswap(key.u32());
     if (!key.finished() || partition >= table.partitions() || table.is_built(partition)) continue;
     const Hash128& hash = leaves.partition_hash(partition);
     const std::optional<DecodedRows> saved = decode_saved_rows(cursor->value(), hash);

@@ -48,7 +48,7 @@ class HeldLock final : public Files::Claim {
     keep_cleaners_out();
     user_.emplace(directory_);
     if (is_new_) give_to_store_user(path());
-    struct stat found {};
+    struct stat found{};
     if (::stat(directory_.c_str(), &found) != 0) return;
     const bool has_store = ::access((directory_ / "FORMAT").c_str(), F_OK) == 0;
     if (!has_store) {
@@ -81,7 +81,7 @@ class HeldLock final : public Files::Claim {
 
   // An earlier start has then left the directory open. Its foreign files may have names such as log.
   bool has_private_database() const {
-    struct stat database {};
+    struct stat database{};
     return ::stat((directory_ / "db").c_str(), &database) == 0 && (database.st_mode & 0777U) == 0700U;
   }
 

@@ -18,7 +18,7 @@ class SelectiveCollector final : public rocksdb::TablePropertiesCollector {
 
   rocksdb::Status AddUserKey(const rocksdb::Slice& key, const rocksdb::Slice& value, rocksdb::EntryType type,
                              rocksdb::SequenceNumber sequence, uint64_t file_bytes) override {
-    if (!key.empty() && ignored_prefixes_.find(key[0]) != std::string::npos) return {};
+    if (!key.empty() && ignored_prefixes_.contains(key[0])) return {};
     return inner_->AddUserKey(key, value, type, sequence, file_bytes);
   }
   rocksdb::Status Finish(rocksdb::UserCollectedProperties* properties) override {

@@ -19,7 +19,7 @@ class FileMark {
 
   // It is never true of a file in memory, or if the file system can't tell.
   bool is_displaced() const {
-    struct stat file {};
+    struct stat file{};
     if (::stat(name_.c_str(), &file) != 0) return inode_ != 0 && (errno == ENOENT || errno == ENOTDIR);
     ino_t known = 0;
     return !inode_.compare_exchange_strong(known, file.st_ino) && known != file.st_ino;

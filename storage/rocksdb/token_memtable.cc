@@ -71,8 +71,7 @@ class TokenMemtable final : public MemTableRep {
   TokenMemtable(const KeyComparator& compare, rocksdb::Allocator* allocator, int index_bits)
       : MemTableRep(allocator),
         compare_(compare),
-        lists_(
-            compare, [this](size_t bytes) { return from_arena(bytes); }, index_bits) {}
+        lists_(compare, [this](size_t bytes) { return from_arena(bytes); }, index_bits) {}
 
   rocksdb::KeyHandle Allocate(size_t bytes, char** entry) override {
     TokenLists::Node* node = lists_.new_node(bytes);

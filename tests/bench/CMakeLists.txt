@@ -21,7 +21,7 @@ find_package(SQLite3 QUIET)
 if(SQLite3_FOUND)
   add_executable(embedded_bench EXCLUDE_FROM_ALL embedded_bench.cc)
   target_include_directories(embedded_bench PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(embedded_bench PRIVATE ringkv SQLite::SQLite3)
+  target_link_libraries(embedded_bench PRIVATE ringkv SQLite3::SQLite3)
 endif()
 
 if(RINGKV_BUILD_TOOLS)

@@ -1,5 +1,5 @@
 # A program of somebody else's: it finds ringkv where `cmake --install` put it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(embedding LANGUAGES CXX)
 
 find_package(ringkv 0.1 CONFIG REQUIRED)

@@ -1,4 +1,4 @@
-"""Builds ringkv with GCC 14 and the current RocksDB, Protobuf and Boost of conda-forge, and tests that build.
+"""Builds ringkv with the current GCC, RocksDB, Protobuf and Boost of conda-forge, and tests that build.
 
 The environment and the build stay in build/current-libraries. Delete that folder to get newer libraries.
 """
@@ -12,7 +12,7 @@ from projects import output_of
 FOLDER = ROOT.resolve() / "build/current-libraries"
 ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
 # This jemalloc lacks aligned_alloc, so the build must leave it out.
-PACKAGES = ("gxx=14", "cmake", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
+PACKAGES = ("gxx=16", "cmake>=4.4", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
             "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "zstd", "lua=5.1", "icu", "gtest",
             "benchmark")
 

@@ -91,7 +91,7 @@ class Installed(InScratchFolder):
     def write_project(self, *lines):
         project = self.scratch / "project"
         project.mkdir()
-        (project / "CMakeLists.txt").write_text("\n".join(["cmake_minimum_required(VERSION 3.25)", *lines]))
+        (project / "CMakeLists.txt").write_text("\n".join(["cmake_minimum_required(VERSION 4.4)", *lines]))
         return project
 
     def test_a_project_without_cxx_gets_the_shared_library(self):

@@ -40,7 +40,7 @@ class AddSubdirectory(InScratchFolder):
     def test_a_project_without_cxx_gets_the_shared_library(self):
         source = next((ROOT.resolve() / "examples/c").glob("*.c"))
         (self.scratch / "CMakeLists.txt").write_text(f"""
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(program C)
             add_subdirectory("{ROOT.resolve()}" ringkv)
             add_executable(program "{source}")
@@ -87,7 +87,8 @@ class GitUrl(InScratchFolder):
         shutil.copytree(HERE / "parent", source)
         commit = output_of("git", "-C", ROOT, "rev-parse", "HEAD").strip()
         configure(source, build, f"-DRINGKV_URL={ROOT.resolve().as_uri()}", f"-DRINGKV_TAG={commit}",
-                  "-DCMAKE_CXX_COMPILER=clang++", "-DCMAKE_C_COMPILER=clang", "-DCMAKE_CXX_FLAGS=-Werror")
+                  f"--toolchain={ROOT}/cmake/Clang.cmake", "-DCMAKE_C_COMPILER=clang-22",
+                  "-DCMAKE_COMPILE_WARNING_AS_ERROR=ON")
         output_of("cmake", "--build", build)
         for example in ("minimal", "shopping_cart", "c_example", "secure"):
             program = next(path for path in (build / "examples").rglob(example) if path.is_file())

@@ -14,6 +14,8 @@ endfunction()
 manual_examples(README.md 1)
 manual_examples(docs/embedding.md 6)
 target_link_libraries(example_embedding_1 PRIVATE Boost::headers)
+# With -O1, GCC wrongly says this of the coroutine frames of Boost 1.81.
+target_compile_options(example_embedding_1 PRIVATE -Wno-mismatched-new-delete)
 target_link_libraries(example_embedding_6 PRIVATE GTest::gtest_main)
 manual_examples(docs/hot-keys.md 1)
 manual_examples(docs/locks.md 1)

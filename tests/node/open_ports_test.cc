@@ -18,7 +18,7 @@ constexpr std::array kPortOptions = {&Options::peer_address, &Options::client_ad
 
 class OpenPorts : public testing::Test {
  protected:
-  Options with_port(std::string Options::*port, const char* address) const {
+  Options with_port(std::string Options::* port, const char* address) const {
     Options options{.data_directory = directory.path().string()};
     options.*port = address;
     return options;

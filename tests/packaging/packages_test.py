@@ -121,6 +121,9 @@ class FreshSystem(unittest.TestCase):
 
     def test_the_examples_run_against_the_installed_libraries(self):
         shutil.copytree(ROOT / "examples", self.root.path / "examples")
+        # A program that uses the package may keep Debian's own compiler and CMake.
+        project = self.root.path / "examples/CMakeLists.txt"
+        project.write_text(project.read_text().replace("VERSION 4.4", "VERSION 3.25"))
         self.install("libringkv0", "python3-ringkv")
         self.root.run(*AS_NOBODY, "python3", "/examples/python/three_peers.py", "/tmp/python")
 

@@ -46,7 +46,8 @@ def setUpModule():
         if not (ROOT / "build/wheel-tools/bin/auditwheel").exists():
             raise unittest.SkipTest("needs micromamba, for packaging/build-wheel --install-tools")
         folder = unittest.enterModuleContext(tempfile.TemporaryDirectory())
-        subprocess.run([ROOT / "tools/build", "--preset", "dist", "ringkv_shared"], check=True)
+        subprocess.run([ROOT / "tools/build", "--preset", "dist", "ringkv_shared"], check=True,
+                       env=os.environ | {"KV_STATIC_RUNTIME": "ON"})
         WHEEL = pathlib.Path(output_of([BUILD_WHEEL, ROOT / "build/dist-tree/lib/libringkv.so.0", folder]).strip())
 
 

@@ -116,9 +116,7 @@ TEST(AsioRuntime, StartsThreadsOnDemandAndEndsIdleReadWorkers) {
   for (const int reads : {3, 9}) {
     std::promise<void> release;
     runtime.post([&runtime, reads, released = release.get_future().share()] {
-      for (int i = 0; i < reads; ++i)
-        runtime.run(
-            Lane::kRead, [released] { released.wait(); }, [] {});
+      for (int i = 0; i < reads; ++i) runtime.run(Lane::kRead, [released] { released.wait(); }, [] {});
     });
     EXPECT_TRUE(comes_to(std::min(reads, 4)));
     release.set_value();
@@ -191,8 +189,7 @@ TEST(AsioRuntime, TheCommitLaneKeepsOrder) {
 
   runtime.post([&] {
     for (int i = 0; i < 1000; ++i) {
-      runtime.run(
-          Lane::kCommit, [&, i] { worked.push_back(i); }, [&, i] { continued.push_back(i); });
+      runtime.run(Lane::kCommit, [&, i] { worked.push_back(i); }, [&, i] { continued.push_back(i); });
     }
   });
   runtime.stop();
@@ -208,10 +205,8 @@ TEST(AsioRuntime, StopFinishesWhatWasHandedOverAndComesTwice) {
   runtime.start(loop);
   std::promise<void> release;
   bool continued = false;
-  runtime.post([&] {
-    runtime.run(
-        Lane::kRead, [&] { release.get_future().wait(); }, [&] { continued = true; });
-  });
+  runtime.post(
+      [&] { runtime.run(Lane::kRead, [&] { release.get_future().wait(); }, [&] { continued = true; }); });
   std::thread releaser([&] { release.set_value(); });
 
   runtime.stop();

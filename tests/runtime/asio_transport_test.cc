@@ -191,7 +191,9 @@ TEST_F(AsioTransportOnLoopback, ARefusalReachesAPeerThatIsStillSending) {
 
 TEST_F(AsioTransportOnLoopback, ThePeersEndIsTold) {
   start();
-  { RawSocket peer(address); }
+  {
+    RawSocket peer(address);
+  }
   ASSERT_TRUE(events.wait_until([&] { return events.closed.size() == 1; }));
   EXPECT_EQ(events.closed.begin()->second.code(), StatusCode::kUnavailable);
   EXPECT_EQ(events.closed.begin()->first, events.accepted[0]);

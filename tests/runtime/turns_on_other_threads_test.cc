@@ -129,12 +129,9 @@ TEST_F(TurnsOnOtherThreads, BriefWorkKeepsTheOrderOfTheCommitLane) {
 
   runtime.post([&] {
     at_turn_end = [&] {
-      runtime.run_brief(
-          BriefWork::kWrite, [&] { order.push_back(1); }, [] {});
-      runtime.run(
-          Lane::kCommit, [&] { order.push_back(2); }, [] {});
-      runtime.run_brief(
-          BriefWork::kWrite, [&] { order.push_back(3); }, [&] { done.set_value(); });
+      runtime.run_brief(BriefWork::kWrite, [&] { order.push_back(1); }, [] {});
+      runtime.run(Lane::kCommit, [&] { order.push_back(2); }, [] {});
+      runtime.run_brief(BriefWork::kWrite, [&] { order.push_back(3); }, [&] { done.set_value(); });
     };
   });
 
@@ -199,10 +196,7 @@ TEST_F(TurnsOnOtherThreads, ACallerDoesNoBriefWork) {
   std::promise<std::thread::id> worker;
 
   call([&] {
-    at_turn_end = [&] {
-      runtime.run_brief(
-          BriefWork::kWrite, [&] { worker.set_value(get_id()); }, [] {});
-    };
+    at_turn_end = [&] { runtime.run_brief(BriefWork::kWrite, [&] { worker.set_value(get_id()); }, [] {}); };
   });
 
   EXPECT_NE(worker.get_future().get(), get_id());

@@ -36,12 +36,23 @@ class Distributions(unittest.TestCase):
                     self.assertIn(cause, answer.stderr)
 
     def test_old_packages_are_named_before_anything_is_installed(self):
-        policy = 'case $2 in librocksdb-dev) v=6.11.4-3 ;; g++) v=4:11.2.0-1 ;; *) v=99 ;; esac; echo "  Candidate: $v"'
+        policy = """case $2 in librocksdb-dev) v=6.11.4-3 ;; libssl-dev) v=1:1.1.1-1 ;; *) v=99 ;; esac
+                    echo "  Candidate: $v" """
         answer = self.with_programs({"apt-cache": policy}, "tools/install-packages")
         self.assertEqual(answer.returncode, 1)
         self.assertEqual(re.findall(r"(\S+) is too old on this system. apt offers (\S+),", answer.stderr),
-                         [("g++", "11.2.0-1"), ("librocksdb-dev", "6.11.4-3")])
+                         [("librocksdb-dev", "6.11.4-3"), ("libssl-dev", "1.1.1-1")])
         self.assertNotRegex(answer.stderr, r"(?m)^install ")
+
+    def test_an_old_or_missing_toolchain_is_named_before_anything_is_installed(self):
+        for programs, cause in (({"g++": "echo 12"}, "GCC 16 or later, and `g++` has version 12."),
+                                ({"cmake": "echo cmake version 4.3.9"}, "4.4 or later, and `cmake` has version 4.3.9."),
+                                ({"node": "exit 127"}, "Node.js 26 or later, and `node` was not found.")):
+            with self.subTest(cause):
+                answer = self.with_programs(programs, "env", "-u", "CXX", "tools/install-packages", "tests")
+                self.assertEqual(answer.returncode, 1)
+                self.assertIn(cause, answer.stderr)
+                self.assertNotRegex(answer.stderr, r"(?m)^install ")
 
     def test_the_quickstart_stops_with_advice(self):
         for os_release, advice in (

@@ -157,9 +157,7 @@ TEST_F(FirstOwner, ThatFreezesLeavesFewWritesUnknown) {
 TEST_F(FirstOwner, ThatIsFrozenGetsNoFurtherWriteAfterOneHasTimedOut) {
   ASSERT_EQ(ring_.ask_at(owners_[1], increment()).status, Status());
   ring_.node(owners_[0]).freeze(std::chrono::seconds(30));
-  ring_.node(owners_[1])
-      .submit(
-          put("brief"), "puts", [](const ClientReply&) {}, Milliseconds(100));
+  ring_.node(owners_[1]).submit(put("brief"), "puts", [](const ClientReply&) {}, Milliseconds(100));
   ring_.pass(Milliseconds(300));
 
   EXPECT_EQ(stamper_of_put_at(owners_[1]), owners_[1]);

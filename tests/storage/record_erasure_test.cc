@@ -92,15 +92,9 @@ TEST(RecordStore, WhateverIsStagedHasABatchToWaitFor) {
   const std::vector<void (*)(StoreFixture&)> changes{
       [](StoreFixture& fixture) { fixture.put("k", "v"); },
       [](StoreFixture& fixture) { erase(fixture, "held"); },
-      [](StoreFixture& fixture) {
-        fixture.store->raise_floor(1, context({{kB, 1}}), {});
-      },
-      [](StoreFixture& fixture) {
-        fixture.store->raise_floor(1, {}, context({{kB, 1}}));
-      },
-      [](StoreFixture& fixture) {
-        fixture.store->raise_floors({1, 2}, context({{kB, 1}}));
-      },
+      [](StoreFixture& fixture) { fixture.store->raise_floor(1, context({{kB, 1}}), {}); },
+      [](StoreFixture& fixture) { fixture.store->raise_floor(1, {}, context({{kB, 1}})); },
+      [](StoreFixture& fixture) { fixture.store->raise_floors({1, 2}, context({{kB, 1}})); },
       [](StoreFixture& fixture) { fixture.store->close_lives({kB}); },
       [](StoreFixture& fixture) { fixture.store->reset_floor(1); },
       [](StoreFixture& fixture) { fixture.store->enqueue({}, place("held").storage_key); },

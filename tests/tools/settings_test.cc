@@ -304,8 +304,8 @@ class DoorSettingsTest : public SettingsTest {
  protected:
   struct Door {
     const char* advertise_flag;
-    std::string Options::*address;
-    std::string Options::*advertised;
+    std::string Options::* address;
+    std::string Options::* advertised;
   };
   static constexpr std::array<Door, 2> kDoors = {
       {{"--advertise-peer", &Options::peer_address, &Options::advertised_peer_address},

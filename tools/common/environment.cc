@@ -26,8 +26,8 @@ bool belongs_to_others(const std::string& name, const std::string& value) {
                             name == "RINGKV_TOKEN_FILE" || name == "RINGKV_CURL_CONFIG" ||
                             name.starts_with("RINGKV_DEMO_") || name.starts_with("RINGKV_LOCK_");
   // Kubernetes sets these in every pod for a service whose name begins with "ringkv".
-  const bool of_kubernetes = value.starts_with("tcp://") || name.find("_SERVICE_") != std::string::npos ||
-                             name.find("_TCP_") != std::string::npos;
+  const bool of_kubernetes =
+      value.starts_with("tcp://") || name.contains("_SERVICE_") || name.contains("_TCP_");
   return of_our_tools || of_kubernetes;
 }
 
@@ -66,8 +66,7 @@ std::vector<std::string> unknown_variable_warnings(const Variables& variables,
                                                    const std::vector<std::string>& known) {
   std::vector<std::string> warnings;
   for (const auto& [name, value] : variables) {
-    if (std::find(known.begin(), known.end(), name) != known.end() || belongs_to_others(name, value))
-      continue;
+    if (std::ranges::contains(known, name) || belongs_to_others(name, value)) continue;
     warnings.push_back(ignored_variable_text(name, variable_meant(name, known)));
   }
   return warnings;

@@ -75,7 +75,7 @@ class HelpEntries {
     return text.empty() ? "" : '\n' + title + ":\n" + text;
   }
 
-  std::string take(std::string Entry::*field, const std::string& value) {
+  std::string take(std::string Entry::* field, const std::string& value) {
     std::string text;
     for (Entry& entry : entries_) {
       if (entry.*field == value) text += std::exchange(entry.text, "");

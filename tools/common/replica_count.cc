@@ -13,8 +13,7 @@ Result<uint32_t> replicas_for_request(Client& client, uint32_t typed, const std:
   const Result<RingOutline> ring = ring_outline(client, timeout);
   if (!ring.ok()) return ring.status();
   const std::vector<std::string>& local = ring->local_buckets;
-  const bool is_local =
-      scope ? *scope == Scope::kLocal : std::find(local.begin(), local.end(), bucket) != local.end();
+  const bool is_local = scope ? *scope == Scope::kLocal : std::ranges::contains(local, bucket);
   const uint32_t copies = is_local ? ring->site_copies : ring->copies;
   return typed == kAllReplicas ? copies : copies / 2 + 1;
 }

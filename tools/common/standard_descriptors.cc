@@ -18,7 +18,7 @@ void hold_standard_descriptors() {
 }
 
 Status check_standard_input() {
-  struct stat about {};
+  struct stat about{};
   const int mode = ::fcntl(STDIN_FILENO, F_GETFL);
   if (mode < 0 || (mode & O_ACCMODE) == O_WRONLY || ::fstat(STDIN_FILENO, &about) != 0)
     return invalid_argument("standard input is closed");

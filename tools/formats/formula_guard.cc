@@ -53,7 +53,7 @@ std::string guard_formulas(std::string_view cell, std::string_view next_cell) {
         (looks_guarded(cell, at) || begins_formula(cell.substr(at), separator, next_cell)))
       guarded += '\'';
     guarded += byte;
-    if (byte != '"') separator = kCellSeparators.find(byte) == std::string_view::npos ? '\0' : byte;
+    if (byte != '"') separator = !kCellSeparators.contains(byte) ? '\0' : byte;
   }
   return guarded;
 }
@@ -64,7 +64,7 @@ std::string unguard_formulas(std::string_view guarded) {
   for (size_t at = 0; at < guarded.size(); ++at) {
     const char byte = guarded[at];
     if (!may_begin_cell || !looks_guarded(guarded, at)) cell += byte;
-    if (byte != '"') may_begin_cell = kCellSeparators.find(byte) != std::string_view::npos;
+    if (byte != '"') may_begin_cell = kCellSeparators.contains(byte);
   }
   return cell;
 }

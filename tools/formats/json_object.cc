@@ -88,7 +88,7 @@ Status not_an_object(std::string_view text) {
 
 std::string json_content(std::string_view json) {
   if (!is_json_string(json)) return std::string(json);
-  if (json.find('\\') == std::string_view::npos) return std::string(json.substr(1, json.size() - 2));
+  if (!json.contains('\\')) return std::string(json.substr(1, json.size() - 2));
   return Json::parse(json).get<std::string>();
 }
 

@@ -17,14 +17,14 @@ bool is_empty_etcd_export(std::string_view text) {
   Result<JsonObject> object = JsonObject::parse(text);
   if (!object.ok() || object->fields().size() != 1) return false;
   const JsonField& only = object->fields().front();
-  return only.name == "header" && only.json.find("\"cluster_id\"") != std::string_view::npos;
+  return only.name == "header" && only.json.contains("\"cluster_id\"");
 }
 
 // A list named kvs is not enough, because its values need not be base64.
 bool begins_etcd_export(std::string_view text) {
   const size_t length = etcd_opening_length(text);
   return length > 0 && (text.substr(0, length).find("\"header\"") != std::string_view::npos ||
-                        text.find("\"create_revision\"") != std::string_view::npos);
+                        text.contains("\"create_revision\""));
 }
 
 bool has_consul_fields(JsonObject& object) {

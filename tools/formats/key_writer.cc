@@ -21,7 +21,7 @@ bool is_permanent_key(const WholeKey& whole) {
                      [](const Sibling& one) { return one.expires_at_ms == 0; });
 }
 
-bool fits_cell(const std::string& bytes) { return is_utf8(bytes) && bytes.find('\0') == std::string::npos; }
+bool fits_cell(const std::string& bytes) { return is_utf8(bytes) && !bytes.contains('\0'); }
 
 // Every usual delimiter is quoted, because a spreadsheet may split at several of them.
 std::string cell_of(const std::string& text, bool force_quotes) {

@@ -47,7 +47,7 @@ bool begins_like_json(std::string_view text) {
 bool has_json_line(std::string_view head, std::string_view containing) {
   while (!head.empty()) {
     const std::string_view line = head.substr(0, head.find_first_of("\r\n"));
-    if (line.find(containing) != std::string_view::npos && begins_like_json(line)) return true;
+    if (line.contains(containing) && begins_like_json(line)) return true;
     head.remove_prefix(std::min(line.size() + 1, head.size()));
   }
   return false;
@@ -87,7 +87,7 @@ std::optional<std::string> foreign_kind(std::string_view head, const ReadOptions
     return "XML or HTML; kvctl reads JSON, CSV and TSV";
   const bool is_utf8 = head.size() - utf8_length(head) < 4;  // The head may end within a character.
   // UTF-16 without a mark can be valid UTF-8, with a zero byte beside each letter.
-  const bool may_be_utf16 = !options.encoding && head.find('\0') != std::string_view::npos;
+  const bool may_be_utf16 = !options.encoding && head.contains('\0');
   if (is_utf8 && options.format && !may_be_utf16) return std::nullopt;
   const auto controls = static_cast<size_t>(std::count_if(head.begin(), head.end(), [](unsigned char byte) {
     return byte < ' ' && byte != '\t' && !is_line_end(byte);

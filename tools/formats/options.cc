@@ -52,7 +52,7 @@ Status check_output_name(std::string_view path) {
                                    ".tgz",  ".xml",    ".html", ".yaml", ".yml",     ".toml",
                                    ".sql",  ".sqlite", ".rdb",  ".pdf",  ".avro",    ".parquet"};
   const std::string extension = extension_before_gz(path);
-  if (std::find(kForeign.begin(), kForeign.end(), extension) == kForeign.end()) return {};
+  if (!std::ranges::contains(kForeign, extension)) return {};
   return invalid_argument(
       "kvctl can't write " + extension +
       " files; use .csv for a spreadsheet, or .tsv, .jsonl or .json, and add .gz to compress");

@@ -74,7 +74,7 @@ void keep_access_of(const struct stat& replaced, int draft) {
 }  // namespace
 
 Result<std::unique_ptr<Sink>> replacing_file(const std::string& path) {
-  struct stat about {};
+  struct stat about{};
   const bool exists = ::stat(path.c_str(), &about) == 0;
   if ((exists && !S_ISREG(about.st_mode)) || path == "/dev/stdout" || path.starts_with("/dev/fd/")) {
     FileDescriptor device = FileDescriptor::open(path, O_WRONLY | O_APPEND);

@@ -59,14 +59,14 @@ Status FileSource::read(std::string& out) {
 }
 
 uint64_t FileSource::size() const {
-  struct stat about {};
+  struct stat about{};
   if (::fstat(descriptor_, &about) != 0 || !S_ISREG(about.st_mode)) return 0;
   return static_cast<uint64_t>(about.st_size);
 }
 
 bool FileSource::is_same_file(const std::string& path) const {
-  struct stat own {};
-  struct stat other {};
+  struct stat own{};
+  struct stat other{};
   return ::fstat(descriptor_, &own) == 0 && ::stat(path.c_str(), &other) == 0 && S_ISREG(own.st_mode) &&
          own.st_dev == other.st_dev && own.st_ino == other.st_ino;
 }

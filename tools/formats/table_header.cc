@@ -95,7 +95,7 @@ bool looks_like_data(const std::vector<TableRow>& rows, size_t index, const Read
     return true;
   if (cells.size() > 2) return is_plain_number(key);
   const std::string& value = cells[1];
-  const bool is_path = key.find_first_of(":/@") != std::string::npos && key.find(' ') == std::string::npos;
+  const bool is_path = key.find_first_of(":/@") != std::string::npos && !key.contains(' ');
   return is_path || is_plain_number(key) || value.empty() || is_plain_number(value) || value.starts_with('{');
 }
 
@@ -196,7 +196,7 @@ bool continues_header(const TableStart& start) {
 
 bool is_plain_number(std::string_view cell) {
   const auto skip_one_of = [&cell](std::string_view bytes) {
-    const bool found = !cell.empty() && bytes.find(cell.front()) != std::string_view::npos;
+    const bool found = !cell.empty() && bytes.contains(cell.front());
     if (found) cell.remove_prefix(1);
     return found;
   };

@@ -16,7 +16,7 @@ struct PortFlag {
   const char* protocol;
   const char* scheme;
   uint16_t default_port;
-  std::vector<std::string> BenchSettings::*addresses;
+  std::vector<std::string> BenchSettings::* addresses;
 };
 
 constexpr PortFlag kHttpFlag{"--http", "HTTP", "http", kHttpPortDefault, &BenchSettings::http};

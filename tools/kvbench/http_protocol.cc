@@ -65,8 +65,7 @@ bool HttpProtocol::receive(std::string& in, std::vector<Ended>& ended) {
     if (*body_bytes > in.size() - end) break;
     const std::string_view body = std::string_view(in).substr(end, *body_bytes);
     // The native client also counts a get that finds siblings as a success.
-    const bool ok = *status == 200 || *status == 404 ||
-                    (*status == 409 && body.find("\"SIBLINGS\"") != std::string::npos);
+    const bool ok = *status == 200 || *status == 404 || (*status == 409 && body.contains("\"SIBLINGS\""));
     ended.push_back({.slot = slots_.front(), .ok = ok, .found = *status != 404});
     if (!ok)
       ended.back().error = {*status == 504 ? StatusCode::kUnknownOutcome : StatusCode::kUnavailable,

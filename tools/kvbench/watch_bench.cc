@@ -84,7 +84,7 @@ class WatchBench {
     if (!heard.result.ok()) return heard.result.status();
 
     const auto& values = heard.result->state.values;
-    const bool missed = std::find(values.begin(), values.end(), value) == values.end();
+    const bool missed = !std::ranges::contains(values, value);
     measurement.tally.count({}, microseconds(std::max(heard.time, start) - start), missed, true);
     measurement.put_latency_us.add(microseconds(written.time - start));
     return {};

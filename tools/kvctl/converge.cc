@@ -156,8 +156,8 @@ int run_purge(Session& session, const PurgeVerb& verb) {
   if (!status.ok()) return fail(status.status());
   Admin patient(session.store(), verb.timeout);
   MemberProgress progress("purge");
-  const auto asked = ask_each(
-      status->members, [&](const std::string& name) { return patient.purge(name); }, progress);
+  const auto asked =
+      ask_each(status->members, [&](const std::string& name) { return patient.purge(name); }, progress);
   PurgeOfAll all = together(asked);
   if (!session.target().json && is_large_cluster(status->members.size()))
     all.sum.blocked_by = first_lines(std::move(all.sum.blocked_by), "--json");
@@ -195,10 +195,7 @@ int run_scrub(Session& session, const ScrubVerb& verb) {
   };
   const auto asked = ask_each(
       status->members,
-      [&](const std::string& name) {
-        return session.admin().scrub(name, {verb.timeout, show});
-      },
-      progress);
+      [&](const std::string& name) { return session.admin().scrub(name, {verb.timeout, show}); }, progress);
   const ScrubOfAll all = together(asked);
   const int code =
       finish_work(asked, session.target().json ? to_json(all) + '\n' : to_text(all), verb.strict);
@@ -259,9 +256,8 @@ void add_throttle(CommandLine& line) {
       "at the same time. kvctl transfers shows it. A fixed rate does not slow the delivery of hints.",
       "kvctl throttle 20MB");
   add_words(throttle, {{"RATE", "Bytes per second, like 20MB (from 1KiB to 2GB), or auto"}});
-  line.when_given(throttle, [&]() -> Verb {
-    return {&run_throttle, ThrottleVerb{rate_of(line.words(throttle)[0])}};
-  });
+  line.when_given(throttle,
+                  [&]() -> Verb { return {&run_throttle, ThrottleVerb{rate_of(line.words(throttle)[0])}}; });
 }
 
 void add_maintenance(CommandLine& line) {

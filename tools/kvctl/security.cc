@@ -214,13 +214,12 @@ int run_rotate_ca(Session& session, const RotateCaVerb& verb) {
 
 // An error message would quote a token that is typed in place of its name or id.
 void refuse_typed_secret(const std::string& word, const std::string& text, const std::string& list_verb) {
-  if (text.find("rkt1.") == std::string::npos && text.find("rkj1.") == std::string::npos) return;
+  if (!text.contains("rkt1.") && !text.contains("rkj1.")) return;
   throw CLI::ValidationError(word, "this is the token itself; `kvctl " + list_verb + "` shows its " + word);
 }
 
 bool looks_like_role(const std::string& word) {
-  return word == "read" || word == "write" || word == "monitor" || word == "admin" ||
-         word.find(':') != std::string::npos;
+  return word == "read" || word == "write" || word == "monitor" || word == "admin" || word.contains(':');
 }
 
 }  // namespace

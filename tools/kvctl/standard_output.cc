@@ -32,7 +32,7 @@ void flush_out() {
 }
 
 void end_with_reader() {
-  struct stat about {};
+  struct stat about{};
   if (::fstat(STDOUT_FILENO, &about) != 0 || !(S_ISFIFO(about.st_mode) || S_ISSOCK(about.st_mode))) return;
   std::thread([] {
     pollfd output{.fd = STDOUT_FILENO, .events = 0, .revents = 0};  // Errors are always reported.

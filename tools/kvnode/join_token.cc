@@ -50,7 +50,7 @@ Status with_token_place(const Status& status, const GivenJoinToken& token) {
 Status check_holds_no_token(std::string_view text) {
   // The second text is the beginning of a cluster secret in base64, as Kubernetes stores it.
   for (const std::string_view sign : {"PRIVATE KEY-----", "cmluZ2t2IGNsdXN0ZXIgc2VjcmV0"}) {
-    if (text.find(sign) == std::string_view::npos) continue;
+    if (!text.contains(sign)) continue;
     return invalid_argument(
         "no flag or setting takes a private key or a cluster secret itself: give the path of its file");
   }

@@ -20,7 +20,7 @@ constexpr gid_t kGroupOfNobody = 65534;
 // Files that root made would be of no use to the store's user. And whoever owns the directory can place links
 // in it, which root must not follow.
 Status become_user_of_store(const struct stat& identity, const std::string& directory) {
-  struct stat folder {};
+  struct stat folder{};
   if (!S_ISREG(identity.st_mode)) return invalid_argument(directory + "/IDENTITY is not a regular file");
   if (identity.st_uid == 0 && (::stat(directory.c_str(), &folder) != 0 || folder.st_uid != 0))
     return forbidden(directory +
@@ -46,7 +46,7 @@ Result<Settings> go_offline(const Settings& given) {
   const std::string& directory = options.data_directory;
   if (directory.empty()) return invalid_argument("--offline needs --data DIR");
   const pid_t parent = ::getppid();
-  struct stat identity {};
+  struct stat identity{};
   if (::lstat((directory + "/IDENTITY").c_str(), &identity) != 0) {
     if (errno == EACCES) return forbidden("only the store's user and root may open " + directory);
     return invalid_argument(directory + " holds no store: its file IDENTITY: " + std::strerror(errno));

@@ -62,7 +62,7 @@ Setting setting(SettingWords words, Kind kind, std::function<Status(Settings&, c
 }
 
 template <class Number>
-Setting optional_setting(SettingWords words, std::optional<Number> Options::*field, const char* what,
+Setting optional_setting(SettingWords words, std::optional<Number> Options::* field, const char* what,
                          std::string (*text_of)(Number)) {
   return setting(
       std::move(words), Kind::kNumber,
@@ -82,7 +82,7 @@ std::string decimal(double number) {
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr};
 }
 
-Setting text_setting(SettingWords words, std::string Options::*field) {
+Setting text_setting(SettingWords words, std::string Options::* field) {
   return setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -92,7 +92,7 @@ Setting text_setting(SettingWords words, std::string Options::*field) {
       [field](const Settings& settings) { return settings.options.*field; });
 }
 
-Setting path_setting(SettingWords words, std::string Options::*field) {
+Setting path_setting(SettingWords words, std::string Options::* field) {
   Setting path = text_setting(std::move(words), field);
   path.set = [field](Settings& settings, const std::string& text) {
     return take(expand_home(text), settings.options.*field);
@@ -100,7 +100,7 @@ Setting path_setting(SettingWords words, std::string Options::*field) {
   return path;
 }
 
-Setting path_setting(SettingWords words, std::string Settings::*field) {
+Setting path_setting(SettingWords words, std::string Settings::* field) {
   return setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -109,7 +109,7 @@ Setting path_setting(SettingWords words, std::string Settings::*field) {
       [field](const Settings& settings) { return settings.*field; });
 }
 
-Setting address_setting(SettingWords words, std::string Options::*field, uint16_t default_port) {
+Setting address_setting(SettingWords words, std::string Options::* field, uint16_t default_port) {
   Setting address = text_setting(std::move(words), field);
   address.set = [field, default_port](Settings& settings, const std::string& text) {
     return take(text.empty() ? text : complete_address(text, default_port), settings.options.*field);
@@ -117,7 +117,7 @@ Setting address_setting(SettingWords words, std::string Options::*field, uint16_
   return address;
 }
 
-Setting bytes_setting(SettingWords words, uint64_t Options::*field) {
+Setting bytes_setting(SettingWords words, uint64_t Options::* field) {
   return setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -126,7 +126,7 @@ Setting bytes_setting(SettingWords words, uint64_t Options::*field) {
       [field](const Settings& settings) { return size_text(settings.options.*field); });
 }
 
-Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::*field) {
+Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::* field) {
   return setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -135,7 +135,7 @@ Setting duration_setting(SettingWords words, std::chrono::milliseconds Options::
       [field](const Settings& settings) { return duration_text(settings.options.*field); });
 }
 
-Setting overload_setting(SettingWords words, std::chrono::milliseconds Options::Overload::*field,
+Setting overload_setting(SettingWords words, std::chrono::milliseconds Options::Overload::* field,
                          std::chrono::milliseconds off) {
   return setting(
       std::move(words), Kind::kText,
@@ -146,7 +146,7 @@ Setting overload_setting(SettingWords words, std::chrono::milliseconds Options::
       [field](const Settings& settings) { return duration_text(settings.options.overload.*field); });
 }
 
-Setting addresses_setting(SettingWords words, std::vector<std::string> Options::*field) {
+Setting addresses_setting(SettingWords words, std::vector<std::string> Options::* field) {
   Setting addresses = setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -157,7 +157,7 @@ Setting addresses_setting(SettingWords words, std::vector<std::string> Options::
   return addresses;
 }
 
-Setting names_setting(SettingWords words, std::vector<std::string> Options::*field) {
+Setting names_setting(SettingWords words, std::vector<std::string> Options::* field) {
   Setting names = addresses_setting(std::move(words), field);
   names.set = [field](Settings& settings, const std::string& text) {
     std::vector<std::string>& list = settings.options.*field;
@@ -169,7 +169,7 @@ Setting names_setting(SettingWords words, std::vector<std::string> Options::*fie
   return names;
 }
 
-Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::*field) {
+Setting optional_text_setting(SettingWords words, std::optional<std::string> Options::* field) {
   return setting(
       std::move(words), Kind::kText,
       [field](Settings& settings, const std::string& text) {
@@ -179,12 +179,12 @@ Setting optional_text_setting(SettingWords words, std::optional<std::string> Opt
       [field](const Settings& settings) { return settings.options.*field; });
 }
 
-Setting optional_number_setting(SettingWords words, std::optional<double> Options::*field) {
+Setting optional_number_setting(SettingWords words, std::optional<double> Options::* field) {
   return optional_setting<double>(std::move(words), field, "a number",
                                   [](double number) { return decimal(number); });
 }
 
-Setting optional_count_setting(SettingWords words, std::optional<uint32_t> Options::*field) {
+Setting optional_count_setting(SettingWords words, std::optional<uint32_t> Options::* field) {
   return optional_setting<uint32_t>(std::move(words), field, "a non-negative integer",
                                     [](uint32_t count) { return std::to_string(count); });
 }

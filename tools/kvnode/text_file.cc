@@ -17,8 +17,7 @@ Result<std::string> read_text_file(const std::string& path, std::string_view kin
   text.resize(static_cast<size_t>(in.gcount()));
   if (text.size() > bytes_max)
     return invalid_argument(path + ": " + std::string(kind) + " has at most " + human_bytes(bytes_max));
-  if (text.find('\0') != std::string::npos)
-    return invalid_argument(path + ": the file is UTF-16 or binary; save it as UTF-8");
+  if (text.contains('\0')) return invalid_argument(path + ": the file is UTF-16 or binary; save it as UTF-8");
   if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
   return text;
 }

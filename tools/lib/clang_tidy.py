@@ -16,10 +16,11 @@ from pathlib import Path
 
 from lint_cache import LintCache, digest_of, user_cache_folder
 
+PROGRAM = "clang-tidy-22"
 # Each run generates its files in a folder of its own below this one. clang-tidy finds .clang-tidy from there.
 SCRATCH = Path("build/lint")
 GENERATED = "<generated>/"  # stands for that folder in the cache
-FLAGS = ("-xc++", "-std=c++20", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL", "-Wthread-safety")
+FLAGS = ("-xc++", "-std=c++23", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL", "-Wthread-safety")
 C_FLAGS = ("-xc", "-std=c99", "-Iinclude")
 SOURCES_TOGETHER_MAX = 40
 TESTS_TOGETHER_MAX = 12  # Their local names clash more often, and a group with a clash is parsed again.
@@ -88,13 +89,16 @@ class ClangTidy:
         self._generated = Path()
         self._started = 0.0
         self._tool = ""
+        self._gcc_folder = ""
 
     def check(self, files: Sequence[Path]) -> bool:
         """Prints the findings in `files` and returns whether there are none."""
         if not files:
             return True
-        version = subprocess.run(["clang-tidy", "--version"], capture_output=True, text=True, check=True).stdout
+        version = subprocess.run([PROGRAM, "--version"], capture_output=True, text=True, check=True).stdout
         self._tool = digest_of(re.sub(r" *Host CPU.*", "", version) + Path(__file__).read_text())
+        # By itself, clang would take the C++ library of the distribution's GCC.
+        self._gcc_folder = subprocess.check_output(["g++", "-print-file-name="], text=True).strip()
         SCRATCH.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(prefix="generated-", dir=SCRATCH) as generated:
             self._generated = relative(generated)
@@ -139,9 +143,10 @@ class ClangTidy:
         path = group[0]
         flags = C_FLAGS if path.suffix == ".c" else FLAGS
         off = SLOW_CHECKS if not self._thorough else ANALYZER if path.parts[0] == "tests" else ()
-        run = subprocess.run(["clang-tidy", "--quiet", r"--header-filter=\.(h|cc)$",
+        run = subprocess.run([PROGRAM, "--quiet", r"--header-filter=\.(h|cc)$",
                               "--checks=" + ",".join(f"-{check}" for check in off), str(self._unit_of(group)),
-                              "--", "-H", *flags, "-isystem", str(self._generated)],
+                              "--", "-H", *flags, f"--gcc-install-dir={self._gcc_folder}",
+                              "-isystem", str(self._generated)],
                              capture_output=True, text=True, errors="replace", check=False)
         heads = list(FINDING.finditer(run.stdout))
         errors = [head for head in heads if "clang-diagnostic-error" in head[2]]

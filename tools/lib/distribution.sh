@@ -27,7 +27,7 @@ require_linux_with_glibc() {
 advise_and_exit() {
   cat >&2 <<TEXT
 Please install these yourself:
-  GCC 12 or clang 14, CMake 3.25, Ninja, git, and the development files of RocksDB 7.8, Protobuf 3.21, OpenSSL 3.0,
+  GCC 16, CMake 4.4, Ninja, git, and the development files of RocksDB 7.8, Protobuf 3.21, OpenSSL 3.0,
   Boost 1.74, spdlog, nlohmann-json 3.11, xxHash, zlib, zstd, CLI11 2.1, toml++, ICU and jemalloc. Later versions work too.
   Redis scripts need exactly Lua 5.1; the CMake option -DRINGKV_LUA=OFF leaves them out.
   kvctl loads CSV and TSV only if libcsv is there too. Only tools/test needs GoogleTest and the tools in tests/README.md.
@@ -59,10 +59,27 @@ require_debian_family() {
   advise_and_exit "$command"
 }
 
+# require_version NAME MINIMUM COMMAND…: exits unless the first number that the command prints is at least MINIMUM.
+require_version() {
+  local found="\`$3\` was not found"
+  if [[ $("${@:3}" 2>/dev/null) =~ [0-9][0-9.]* ]]; then
+    ! dpkg --compare-versions "${BASH_REMATCH[0]}" ge "$2" || return 0
+    found="\`$3\` has version ${BASH_REMATCH[0]}"
+  fi
+  echo "packages: ringkv needs $1 $2 or later, and $found. See docs/install.md#the-toolchain." >&2
+  exit 1
+}
+
+# Debian's own are too old, so we don't install them. CMake checks a compiler that CXX names.
+require_build_tools() {
+  [ -n "${CXX:-}" ] || require_version GCC 16 g++ -dumpversion
+  require_version CMake 4.4 cmake --version
+}
+
 # Exits if apt offers only versions that are too old. Its lists must be current, unless the packages are installed.
 require_recent_packages() {
   local needed offered is_too_old=''
-  for needed in g++=12 cmake=3.25 librocksdb-dev=7.8 libprotobuf-dev=3.21 libssl-dev=3.0 nlohmann-json3-dev=3.11; do
+  for needed in librocksdb-dev=7.8 libprotobuf-dev=3.21 libssl-dev=3.0 nlohmann-json3-dev=3.11; do
     offered=$(LC_ALL=C apt-cache policy "${needed%=*}" | awk '$1 == "Candidate:" && !seen++ { sub(/^[0-9]+:/, "", $2); print $2 }')
     if [[ $offered = [0-9]* ]] && dpkg --compare-versions "$offered" lt "${needed#*=}"; then
       echo "packages: ${needed%=*} is too old on this system. apt offers $offered, and ringkv needs ${needed#*=} or later." >&2

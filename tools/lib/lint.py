@@ -86,7 +86,7 @@ class Checks:
         return not missing
 
     def clang_format(self) -> bool:
-        return passes(["clang-format", "--dry-run", "--Werror"], [path for path in self._all if is_cpp(path)])
+        return passes(["clang-format-22", "--dry-run", "--Werror"], [path for path in self._all if is_cpp(path)])
 
     def flake8(self) -> bool:
         return passes(["flake8"], [path for path in self._new if is_python(path)])

@@ -17,7 +17,7 @@ CLOUD = {"iops": 3000, "rate": 125_000_000, "read_us": 1000, "write_us": 600}
 
 def build_library(folder: Path) -> Path:
     library = folder / "slow_volume.so"
-    subprocess.run(["c++", "-std=c++20", "-O1", "-shared", "-fPIC", "-I", ROOT, ROOT / "tools/volume/preload.cc",
+    subprocess.run(["c++", "-std=c++23", "-O1", "-shared", "-fPIC", "-I", ROOT, ROOT / "tools/volume/preload.cc",
                     "-o", library, "-ldl"], check=True)
     return library
 

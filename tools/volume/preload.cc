@@ -76,7 +76,7 @@ bool wait_for(int fd, Step step) {
 }
 
 int opened(int fd, const char* path, int flags) {
-  struct stat status {};
+  struct stat status{};
   if (fd < 0 || fd >= kDescriptors) return fd;
   watched[fd] = false;
   if (!is_on_volume(path) || fstat(fd, &status) != 0) return fd;
@@ -132,7 +132,7 @@ int fclose(FILE* file) {
 }
 
 int unlink(const char* path) {
-  struct stat status {};
+  struct stat status{};
   if (is_on_volume(path) && lstat(path, &status) == 0 && status.st_nlink == 1) {
     const std::lock_guard lock(volume->mutex);
     volume->on_unlink(status.st_ino);

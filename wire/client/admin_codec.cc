@@ -22,9 +22,7 @@ using reports::MessageWriter;
 constexpr Field kNodeField{.number = 1};
 
 template <class Request>
-constexpr bool kNamesNode = requires(Request request) {
-  request.node;
-};
+constexpr bool kNamesNode = requires(Request request) { request.node; };
 
 template <class Request>
 std::string node_message(const Request& request) {

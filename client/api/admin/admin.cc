@@ -18,13 +18,13 @@ namespace ringkv {
 namespace {
 
 template <class Part>
-Result<Part> part_of(const Result<SecurityReport>& report, Part SecurityReport::*part) {
+Result<Part> part_of(const Result<SecurityReport>& report, Part SecurityReport::* part) {
   if (!report.ok()) return report.status();
   return (*report).*part;
 }
 
 template <class Part>
-Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> SecurityReport::*part) {
+Result<Part> part_of(const Result<SecurityReport>& report, std::optional<Part> SecurityReport::* part) {
   if (!report.ok()) return report.status();
   if (!((*report).*part)) return corruption("the node's answer lacks the report that was asked for");
   return *((*report).*part);

@@ -44,7 +44,7 @@ Status check_step_syntax(const std::vector<std::string>& words) {
 
 // Reads `text` into the field `number` of `step`.
 template <class Step, class Number>
-Result<PlanStep> step_with_number(Step step, Number Step::*number, std::string_view what,
+Result<PlanStep> step_with_number(Step step, Number Step::* number, std::string_view what,
                                   const std::string& text) {
   const char* end = text.data() + text.size();
   const auto [read_to, error] = std::from_chars(text.data(), end, step.*number);

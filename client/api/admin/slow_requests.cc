@@ -7,7 +7,7 @@
 namespace ringkv {
 namespace {
 
-std::vector<SlowCount> busiest_of(const Asked<SlowReport>& asked, std::vector<SlowCount> SlowReport::*list) {
+std::vector<SlowCount> busiest_of(const Asked<SlowReport>& asked, std::vector<SlowCount> SlowReport::* list) {
   constexpr size_t kBusiestShown = 8;
   std::map<std::string, SlowCount> sums;
   for (const auto& answer : asked.answers) {

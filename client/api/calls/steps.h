@@ -1,8 +1,5 @@
 // A coroutine for the calls that take several steps, such as modify, a batch or a lock. Each is written once.
 // Its Waiter (waiter.h) decides whether a wait blocks the thread or suspends the call.
-//
-// GCC 12 destroys a temporary aggregate twice if it stands in a co_await expression. That includes options in
-// braces, default arguments of such types, and lambdas that own something. Give each of those a name first.
 #pragma once
 
 #include <coroutine>

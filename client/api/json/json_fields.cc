@@ -24,7 +24,7 @@ std::string parser_message(std::string_view what) {
 Result<nlohmann::json> parse_json_body(std::string_view body) {
   if (without_blanks(body).empty()) return nlohmann::json::object();
   // The parser would take a zero byte for the end of the body.
-  if (body.find('\0') != std::string_view::npos)
+  if (body.contains('\0'))
     return invalid_argument(
         "the body isn't valid JSON in UTF-8: it has zero bytes, as UTF-16 or compressed data do");
   using Event = nlohmann::json::parse_event_t;

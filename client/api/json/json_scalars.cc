@@ -43,8 +43,7 @@ std::optional<std::vector<std::string>> texts_of_json_array(std::string_view jso
   const std::string mended = without_lone_surrogates(json);
   json = mended;
   // The parser would take a zero byte for the end of the text.
-  if (json.find('\0') != std::string_view::npos ||
-      !nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
+  if (json.contains('\0') || !nlohmann::json::sax_parse(json.data(), json.data() + json.size(), &reader))
     return std::nullopt;
   return texts;
 }

@@ -8,7 +8,7 @@
 namespace ringkv {
 
 Status check_known_name(std::string_view kind, std::string_view name, const std::vector<std::string>& known) {
-  if (std::find(known.begin(), known.end(), name) != known.end()) return {};
+  if (std::ranges::contains(known, name)) return {};
   const std::string unknown = cat("unknown ", kind, " ", display_key(name));
   if (known.empty()) return invalid_argument(cat(unknown, "; this route takes none"));
   constexpr size_t kComparedBytesMax = 64;

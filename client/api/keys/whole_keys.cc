@@ -150,18 +150,15 @@ Result<Survey> WholeKeys::survey(const SurveyOptions& options) {
   const ClientSurvey request{.node = options.node,
                              .bucket = options.all_buckets ? "" : options.bucket,
                              .all_buckets = options.all_buckets};
-  ClientReply reply = await_reply(store_, [&](auto done) {
-    store_.submit({request, timeout_from(options.timeout)}, std::move(done));
-  });
+  ClientReply reply = await_reply(
+      store_, [&](auto done) { store_.submit({request, timeout_from(options.timeout)}, std::move(done)); });
   return result_from<Survey>(std::move(reply));
 }
 
 Status WholeKeys::note_backup(uint64_t started_at_ms, std::chrono::milliseconds timeout) {
   const ClientSurvey request{.finished_backup_ms = std::max<uint64_t>(started_at_ms, 1)};
   return await_reply(store_,
-                     [&](auto done) {
-                       store_.submit({request, timeout_from(timeout)}, std::move(done));
-                     })
+                     [&](auto done) { store_.submit({request, timeout_from(timeout)}, std::move(done)); })
       .status;
 }
 

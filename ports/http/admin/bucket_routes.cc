@@ -139,9 +139,8 @@ void handle_change_bucket(const HttpCallPtr& call, JsonFields& fields) {
 }
 
 void handle_drop_bucket(const HttpCallPtr& call) {
-  make_change(call, ClientDropBucket{call->tail}, [call] {
-    call->respond({.body = one_line({{"name", call->tail}})});
-  });
+  make_change(call, ClientDropBucket{call->tail},
+              [call] { call->respond({.body = one_line({{"name", call->tail}})}); });
 }
 
 // The node checks the role, because a declaration that changes nothing needs only one on its bucket.

@@ -131,7 +131,7 @@ class LuaReplyWriter {
 
   // RESP2 has strings for the kinds of number that RESP3 has added.
   void write_number(std::string_view type, std::string_view digits) {
-    if (digits.find('\r') != std::string_view::npos || digits.find('\n') != std::string_view::npos)
+    if (digits.contains('\r') || digits.contains('\n'))
       luaL_error(lua_, "a big_number in the script's reply has a line break");
     if (out_.version() == RespVersion::k2) return out_.bulk(digits);
     for (const std::string_view part : {type, digits, std::string_view("\r\n")}) out_.encoded(part);
@@ -228,7 +228,7 @@ LuaNumberText::LuaNumberText(double number) {
 void push_lua_error_reply(lua_State* lua, std::string_view text) {
   spend_lua_steps(lua, text.size() / kLuaCopiedBytesPerStep);
   while (text.ends_with('\r') || text.ends_with('\n')) text.remove_suffix(1);
-  lua_pushstring(lua, text.find(' ') == std::string_view::npos ? "ERR " : "");
+  lua_pushstring(lua, !text.contains(' ') ? "ERR " : "");
   push_lua_text(lua, text);
   lua_concat(lua, 2);
   wrap_lua_value(lua, "err");

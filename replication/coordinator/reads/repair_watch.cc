@@ -10,8 +10,7 @@ void RepairWatch::on_sent(NodeId owner, const ReplicaPut& repair) {
   Repairs& repairs = gets_[repair.request];
   repairs.deadline = repair.deadline;
   // A repair is sent again when its link is restored.
-  if (std::find(repairs.awaited.begin(), repairs.awaited.end(), owner) == repairs.awaited.end())
-    repairs.awaited.push_back(owner);
+  if (!std::ranges::contains(repairs.awaited, owner)) repairs.awaited.push_back(owner);
 }
 
 void RepairWatch::on_ack(const ReplicaPutAck& ack) {

@@ -18,9 +18,7 @@ uint32_t quorum_among(uint32_t owners, uint32_t setting) {
 void add_site_counts(const RingView& view, Partition partition, const std::vector<NodeId>& usable,
                      ScanOwners& owners) {
   const Ring& ring = view.ring();
-  const auto is_chosen = [&owners](NodeId node) {
-    return std::find(owners.chosen.begin(), owners.chosen.end(), node) != owners.chosen.end();
-  };
+  const auto is_chosen = [&owners](NodeId node) { return std::ranges::contains(owners.chosen, node); };
   for (const Ring::Site& site : ring.sites()) {
     uint32_t lacking =
         lacking_in_site(ring, ring.read_list(partition), site.number, LocalQuorums::kWrites, is_chosen);

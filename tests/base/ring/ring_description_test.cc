@@ -210,16 +210,10 @@ TEST(RingDescription, RefusesWhatBreaksARule) {
       {"weight", [](auto& ring) { ring.change->members[0].weight = 0; }},
       {"no replicas", [](auto& ring) { ring.change->replicas = 0; }},
       {"malformed", [](auto& ring) { ring.change->replicas = kMembersMax + 1; }},
-      {"power of two",
-       [](auto& ring) {
-         ring.owners = {0, 1, 0};
-       }},
+      {"power of two", [](auto& ring) { ring.owners = {0, 1, 0}; }},
       {"power of two", [](auto& ring) { ring.owners.clear(); }},
       {"malformed", [](auto& ring) { ring.owners.assign(2 * kPartitionsMax, 0); }},
-      {"next owners",
-       [](auto& ring) {
-         ring.change->owners = {0, 0};
-       }},
+      {"next owners", [](auto& ring) { ring.change->owners = {0, 0}; }},
       {"default bucket", [](auto& ring) { ring.buckets.clear(); }},
       {"default bucket", [](auto& ring) { ring.buckets.erase(ring.buckets.begin()); }},
       {"order of name", [](auto& ring) { ring.buckets[1].name = ""; }},

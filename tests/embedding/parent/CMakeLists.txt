@@ -1,5 +1,5 @@
 # A project that has ringkv as a sub-project: from the folder RINGKV_FOLDER, or from the git URL RINGKV_URL.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25) # A parent may keep older policies.
 project(parent LANGUAGES C CXX)
 
 function(write_variables file)

@@ -1,5 +1,5 @@
 # A host program that knows nothing of ringkv, and two plugins that each contain a peer.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(plugin LANGUAGES CXX)
 
 if(NOT TARGET ringkv::ringkv)

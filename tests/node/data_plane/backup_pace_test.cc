@@ -12,8 +12,7 @@ using std::chrono::milliseconds;
 class BackupPaces : public testing::Test {
  protected:
   void add(Duration timeout = std::chrono::seconds(5)) {
-    pace_.add(
-        now_ + timeout, [this] { ++started_; }, now_);
+    pace_.add(now_ + timeout, [this] { ++started_; }, now_);
   }
   void pass(Duration time) {
     now_ += time;

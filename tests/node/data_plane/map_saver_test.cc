@@ -35,8 +35,7 @@ class MapSaves : public testing::Test {
     if (now_ >= saver_.step_due_at()) saver_.step({now_}, outbox);
     return fixture_.store->staged_bytes() - before;
   }
-  size_t pass_seconds(
-      int seconds, const std::function<void()>& each = [] {}) {
+  size_t pass_seconds(int seconds, const std::function<void()>& each = [] {}) {
     size_t bytes = 0;
     for (int second = 0; second < seconds; ++second, now_ += std::chrono::seconds(1)) {
       each();

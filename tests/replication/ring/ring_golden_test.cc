@@ -93,7 +93,7 @@ TEST(RingGolden, OwnersOfPartitions) {
       joined += (joined.empty() ? "" : ",") + ring.member(owner).name;
     }
     EXPECT_EQ(Json(owned), cluster["owned_partitions"]) << cluster["title"];
-    EXPECT_EQ(ring_digest(joined), cluster["owners_sha1"]) << cluster["title"];
+    EXPECT_EQ(ring_digest(joined), cluster["owners_sha1"].get<std::string>()) << cluster["title"];
   }
 }
 
@@ -108,10 +108,10 @@ TEST(RingGolden, TokensAndListsOfKeys) {
       const std::string key = key_of(row[0]);
       const GroupDigest digest = group_digest_of("", key, Separator());
       const Partition partition = ring.partition(digest);
-      EXPECT_EQ(hex(ring.token(digest)), row[1]) << row[0];
+      EXPECT_EQ(hex(ring.token(digest)), row[1].get<std::string>()) << row[0];
       EXPECT_EQ(*continuous.nodes_for(key, cluster["replicas"]), row[2].get<Names>())
           << cluster["title"] << " " << row[0];
-      EXPECT_EQ(*continuous.node_for(key), row[2][0]) << cluster["title"] << " " << row[0];
+      EXPECT_EQ(*continuous.node_for(key), row[2][0].get<std::string>()) << cluster["title"] << " " << row[0];
       EXPECT_EQ(partition, row[3]) << row[0];
       EXPECT_EQ(names_of(ring, ring.preference_list(partition)), row[4].get<Names>())
           << cluster["title"] << " " << row[0];

@@ -95,10 +95,7 @@ class RetiringRing : public SmallRing {
   // Waits until every node has a mark that covers the boot in all of its floors.
   bool retires(const Actor& boot, Duration patience = std::chrono::minutes(3)) {
     return pass_until_all(
-        [&](uint32_t number) {
-          return store_at(number).floors().outgrown().covers(Dot{boot, 1});
-        },
-        patience);
+        [&](uint32_t number) { return store_at(number).floors().outgrown().covers(Dot{boot, 1}); }, patience);
   }
   void settle() { pass(std::chrono::seconds(10)); }
 

@@ -58,8 +58,7 @@ class RunRing : public ScriptedNodes {
   Answer begin(char asked, ClientPut put, Duration timeout = SimulatedNode::kAnsweredWithin) {
     put.bucket = bucket();
     Answer answer = std::make_shared<std::optional<ClientReply>>();
-    at(asked).submit(
-        put, "gets a write", [answer](const ClientReply& reply) { *answer = reply; }, timeout);
+    at(asked).submit(put, "gets a write", [answer](const ClientReply& reply) { *answer = reply; }, timeout);
     return answer;
   }
   void flow(const std::string& group, Duration duration = kStep) { run({.rounds = group}, duration); }

@@ -82,8 +82,7 @@ class ScriptedNodes : public SmallRing {
   ClientReply ask_at(char name, const ClientRequest::Body& request,
                      Duration timeout = SimulatedNode::kAnsweredWithin) {
     const auto answer = std::make_shared<std::optional<ClientReply>>();
-    at(name).submit(
-        request, "is asked", [answer](const ClientReply& reply) { *answer = reply; }, timeout);
+    at(name).submit(request, "is asked", [answer](const ClientReply& reply) { *answer = reply; }, timeout);
     CHECK(pass_until([&] { return answer->has_value(); }));
     return answer->value_or(ClientReply());
   }
@@ -92,8 +91,7 @@ class ScriptedNodes : public SmallRing {
 
   void pull(const std::string& pullers, const std::string& sources, const LetterFilter& hold = nullptr) {
     for (const char puller : pullers) {
-      at(puller).submit(
-          ClientRepair{.partition = partition_}, "pulls", [](const ClientReply&) {}, kStep);
+      at(puller).submit(ClientRepair{.partition = partition_}, "pulls", [](const ClientReply&) {}, kStep);
       run({.anti_entropy = puller + sources, .hold = hold});
     }
   }

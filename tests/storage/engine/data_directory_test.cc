@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 const Identity kIdentity{.node = {0x1234}, .disk = {0xABCDEF0123456789}, .cluster = {7}, .name = "n 1"};
 
 unsigned mode_of(const fs::path& path) {
-  struct stat found {};
+  struct stat found{};
   EXPECT_EQ(stat(path.c_str(), &found), 0);
   return found.st_mode & 0777U;
 }

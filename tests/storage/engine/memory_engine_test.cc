@@ -33,7 +33,9 @@ std::map<std::string, std::string> contents(MemoryDisk& disk) {
 
 TEST(MemoryDisk, KeepsUnsyncedBatchesWhenOnlyTheProcessDies) {
   MemoryDisk disk;
-  { ASSERT_TRUE(put(*std::make_unique<MemoryEngine>(disk), "a", "1").ok()); }
+  {
+    ASSERT_TRUE(put(*std::make_unique<MemoryEngine>(disk), "a", "1").ok());
+  }
   EXPECT_EQ(contents(disk), (std::map<std::string, std::string>{{"a", "1"}}));
 }
 
@@ -206,7 +208,9 @@ TEST(MemoryDisk, OfAFileOneBlockMayBeUnreadableAndTheWholeFileIsLostWithIt) {
 
 TEST(MemoryDisk, WhereNothingIsStoredNoBlockIsDamaged) {
   MemoryDisk disk;
-  { ASSERT_TRUE(put(*std::make_unique<MemoryEngine>(disk), "z", "1").ok()); }
+  {
+    ASSERT_TRUE(put(*std::make_unique<MemoryEngine>(disk), "z", "1").ok());
+  }
   EXPECT_FALSE(disk.damage_block(Family::kData, "b", "f", "c"));
   EXPECT_TRUE(open_memory(disk, OpenMode::kSetDamagedAside)->lost.empty());
 }

@@ -21,7 +21,7 @@ void KeyReader::read_more() {
   buffer_.resize(kept + kKeyChunkBytes);
   in_.read(buffer_.data() + kept, kKeyChunkBytes);
   buffer_.resize(kept + static_cast<size_t>(in_.gcount()));
-  if (!std::exchange(begun_, true) && buffer_.find('\0') != std::string::npos) raw_ = true;
+  if (!std::exchange(begun_, true) && buffer_.contains('\0')) raw_ = true;
 }
 
 Status KeyReader::bad_entry(StatusCode code, const std::string& why) const {
@@ -43,7 +43,7 @@ Result<std::optional<std::string>> KeyReader::next() {
     taken_ = std::min(end + 1, buffer_.size());
     ++entries_;
     if (!raw_) {
-      if (key.find('\0') != std::string::npos)
+      if (key.contains('\0'))
         return bad_entry(StatusCode::kInvalidArgument, "it has a zero byte; write that as \\x00, or give -0");
       if (key.ends_with('\r')) key.pop_back();
       key = unescaped(key);

@@ -230,8 +230,7 @@ Status LoadInput::check_some_row_was_good() const {
   std::string faults;
   for (const Fault& fault : waiting_) {
     const std::string& why = fault.why.message();
-    if (told.size() == kFaultsInOneMessageMax || std::find(told.begin(), told.end(), why) != told.end())
-      continue;
+    if (told.size() == kFaultsInOneMessageMax || std::ranges::contains(told, why)) continue;
     told.push_back(why);
     faults += ". In " + fault.lines.text() + ": " + why;
   }

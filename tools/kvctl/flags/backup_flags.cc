@@ -45,7 +45,7 @@ CLI::Option* add_repository(CLI::App& verb, const std::string& flag, Restic& res
   const auto read = [&restic, flag](const std::string& typed) {
     restic.repository = as_typed(typed);
     // restic would take a mistyped location for a local folder, and the backups would stay on this machine.
-    if (!restic.repository.starts_with('/') && restic.repository.find(':') == std::string::npos)
+    if (!restic.repository.starts_with('/') && !restic.repository.contains(':'))
       throw CLI::ValidationError(
           flag, "give a restic repository such as s3:https://HOST/BUCKET, or an absolute path");
   };

@@ -128,9 +128,8 @@ void add_operation_id_flag(CLI::App& verb, std::string& operation_id) {
 }
 
 CLI::Option* add_repeated_flag(CLI::App& verb, const std::string& flag, const std::string& help) {
-  return verb
-      .add_option_function<std::string>(
-          flag, [](const std::string&) {}, help)
+  return verb.add_option_function<std::string>(
+                 flag, [](const std::string&) {}, help)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
 }
 
@@ -207,8 +206,8 @@ void CommandLine::stands_for(CLI::App& verb, const Verb& meaning) {
 
 void add_words(CLI::App& verb, const std::vector<Word>& words) {
   for (const Word& word : words) {
-    CLI::Option* option = verb.add_option_function<std::string>(
-        word.name, [](const std::string&) {}, word.help);
+    CLI::Option* option =
+        verb.add_option_function<std::string>(word.name, [](const std::string&) {}, word.help);
     option->type_name("");
     if (word.may_be_missing) option->group(kMayBeMissing);
   }

@@ -46,7 +46,7 @@ void signal_descendants(pid_t child, std::initializer_list<int> signals) {
   for (size_t next = 0; next < tree.size(); ++next) {
     while (auto found = children.extract(tree[next])) tree.push_back(found.mapped());
   }
-  if (child != 0 && std::find(tree.begin(), tree.end(), child) == tree.end()) tree.push_back(child);
+  if (child != 0 && !std::ranges::contains(tree, child)) tree.push_back(child);
   // Parents come first, so that a shell can't start its next command when the present one ends.
   for (const int signal : signals) {
     for (const pid_t pid : tree) {

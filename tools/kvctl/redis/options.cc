@@ -14,7 +14,7 @@ bool looks_like_redis_url(std::string_view text) {
   const size_t end = text.find(":/");
   if (end == std::string_view::npos || text.find('/') < end) return false;
   const std::string scheme = lower_case(text.substr(0, end));
-  return scheme.find("redis") != std::string::npos || scheme.find("valkey") != std::string::npos;
+  return scheme.contains("redis") || scheme.contains("valkey");
 }
 
 Result<RedisUrl> parse_redis_url(std::string_view text) {

@@ -47,8 +47,7 @@ Result<RedisServer> with_cluster_nodes(RedisServer server, std::string_view node
     const bool is_myself = take_field(line, " ").starts_with("myself");
     for (int skipped = 0; skipped < 5; ++skipped) take_field(line, " ");
     if (line.empty()) continue;
-    if (line.find('[') != std::string_view::npos)
-      return unavailable("it is moving slots; wait until the resharding has ended");
+    if (line.contains('[')) return unavailable("it is moving slots; wait until the resharding has ended");
     if (is_myself) {
       server.slots = line;
       server.own_place = server.masters.size();

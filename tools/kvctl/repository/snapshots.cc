@@ -70,7 +70,7 @@ Result<SnapshotList> list_past_unreadable(const Restic& restic, Status failure) 
   for (std::string id; lines >> id;) ids.push_back(id);
 
   const auto is_named = [&failure](const std::string& id) {
-    return failure.message().find(id.substr(0, kSnapshotIdDigits)) != std::string::npos;
+    return failure.message().contains(id.substr(0, kSnapshotIdDigits));
   };
   std::string of_unreadable;
   while (failure.code() == StatusCode::kCorruption && std::erase_if(ids, is_named) > 0) {

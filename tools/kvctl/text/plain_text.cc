@@ -94,7 +94,7 @@ std::string further_problems(const ClusterHealth& health) {
 // heading, followed by one row for each member.
 void add_site_and_host(const std::vector<MemberInfo>& members, std::vector<Row>& rows) {
   const std::ptrdiff_t rack = std::find(rows[0].begin(), rows[0].end(), "RACK") - rows[0].begin();
-  const auto add = [&](std::ptrdiff_t column, const char* heading, std::string MemberInfo::*label) {
+  const auto add = [&](std::ptrdiff_t column, const char* heading, std::string MemberInfo::* label) {
     for (size_t i = 0; i < rows.size(); ++i)
       rows[i].insert(rows[i].begin() + column, i == 0 ? heading : text_or_dash(members[i - 1].*label));
   };

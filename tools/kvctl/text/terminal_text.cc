@@ -79,7 +79,7 @@ bool is_utf8_terminal(int descriptor) {
     const char* value = std::getenv(variable);
     if (value == nullptr || *value == '\0') continue;
     const std::string locale = lower_case(value);
-    return locale.find("utf-8") != std::string::npos || locale.find("utf8") != std::string::npos;
+    return locale.contains("utf-8") || locale.contains("utf8");
   }
   return true;
 }

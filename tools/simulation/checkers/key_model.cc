@@ -72,9 +72,7 @@ class ModelStep {
     return !earlier.precedes(call_) || (is_blind && call_.invoked - earlier.completed <= kBlindPutLag);
   }
 
-  bool has_seen(const HeldValue& one) const {
-    return std::find(call_.context->begin(), call_.context->end(), one.value.bytes) != call_.context->end();
-  }
+  bool has_seen(const HeldValue& one) const { return std::ranges::contains(*call_.context, one.value.bytes); }
 
   void put_or_delete() {
     std::vector<HeldValues> left(1);

@@ -29,7 +29,7 @@ std::optional<size_t> write_named_in(std::string_view value) {
 // The formats are drawn in replication/index/terms.cc.
 int64_t read_row_field(bool is_rank, ByteReader& in) {
   constexpr uint64_t kSignBit = uint64_t{1} << 63;
-  const uint64_t bits = is_rank ? __builtin_bswap64(in.u64()) : in.u8();
+  const uint64_t bits = is_rank ? std::byteswap(in.u64()) : in.u8();
   in.u8();  // Both kinds of term end with two bytes that never vary here.
   in.u8();
   if (!is_rank) return static_cast<int64_t>(bits);
@@ -42,7 +42,7 @@ std::optional<RowPosition> position_in_cursor(std::string_view cursor, bool is_b
   ByteReader in(entry);
   in.u64();  // the id of the index
   RowPosition position{read_row_field(is_by_rank, in), read_row_field(!is_by_rank, in),
-                       __builtin_bswap64(in.u64()), std::string(in.rest())};
+                       std::byteswap(in.u64()), std::string(in.rest())};
   return in.ok() ? std::optional(position) : std::nullopt;
 }
 

@@ -9,8 +9,7 @@ namespace ringkv::simulation {
 
 std::optional<Violation> check_no_ca_key_in_frame(const std::string& sender, const Frame& frame) {
   for (const std::string_view part : {frame.message, frame.values}) {
-    if (part.find(kAuthorityKeyLabel) != std::string_view::npos)
-      return Violation{"secret", cat(sender, " sends the key of a CA")};
+    if (part.contains(kAuthorityKeyLabel)) return Violation{"secret", cat(sender, " sends the key of a CA")};
   }
   return std::nullopt;
 }

@@ -34,7 +34,7 @@ std::string simulated_signature(const std::string& authority, std::string_view t
 }
 
 bool is_listed(const std::vector<std::string>& list, const std::string& wanted) {
-  return std::find(list.begin(), list.end(), wanted) != list.end();
+  return std::ranges::contains(list, wanted);
 }
 
 }  // namespace
@@ -147,8 +147,7 @@ std::string SimulatedKeyring::export_keys() const {
 Status SimulatedKeyring::import_keys(std::string_view pem) {
   ++imports_;
   for (const std::string& certificate : files_.authorities) {
-    if (pem.find(authority_key(certificate)) != std::string_view::npos)
-      files_.authority_keys.insert(certificate);
+    if (pem.contains(authority_key(certificate))) files_.authority_keys.insert(certificate);
   }
   issue_if_possible();
   return {};

@@ -141,7 +141,7 @@ void TlsOperator::make_api_token(SimulatedNode& at) {
 }
 
 void TlsOperator::trust(const std::string& certificates) {
-  if (credentials_.ca_pem.find(certificates) == std::string::npos) credentials_.ca_pem += certificates;
+  if (!credentials_.ca_pem.contains(certificates)) credentials_.ca_pem += certificates;
 }
 
 }  // namespace ringkv::simulation

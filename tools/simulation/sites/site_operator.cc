@@ -150,9 +150,8 @@ void SiteOperator::force(SimulatedNode& at, const RingDescription& ring) {
         });
     if (member.site == layout_.fated_site || is_refused_joiner) request.lost.push_back(member.name);
   }
-  at.ask(request, "forces a ring", [this](const Status& status) {
-    plan_suffices_ = status.message().find("without force") != std::string::npos;
-  });
+  at.ask(request, "forces a ring",
+         [this](const Status& status) { plan_suffices_ = status.message().contains("without force"); });
 }
 
 void SiteOperator::carry_out(SimulatedNode& at, const RingDescription& ring, const Steps& steps) {

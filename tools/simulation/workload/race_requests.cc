@@ -71,15 +71,15 @@ Result<KeyCall::Answer> library_refusal(const Status& status) {
   using Answer = KeyCall::Answer;
   if (status.code() == StatusCode::kTooManySiblings) return Answer{KeyCall::Refusal::kTooManySiblings};
   if (status.reason() == StatusReason::kWrongType) return Answer{KeyCall::Refusal::kWrongType};
-  if (status.message().find(message_of(OperationFault::kNotAnInteger)) != std::string::npos)
+  if (status.message().contains(message_of(OperationFault::kNotAnInteger)))
     return Answer{KeyCall::Refusal::kNotAnInteger};
   return status;
 }
 
 Result<KeyCall::Answer> redis_refusal(const std::string& error) {
   using Answer = KeyCall::Answer;
-  if (error.find("WRONGTYPE") != std::string::npos) return Answer{KeyCall::Refusal::kWrongType};
-  if (error.find("not an integer") != std::string::npos) return Answer{KeyCall::Refusal::kNotAnInteger};
+  if (error.contains("WRONGTYPE")) return Answer{KeyCall::Refusal::kWrongType};
+  if (error.contains("not an integer")) return Answer{KeyCall::Refusal::kNotAnInteger};
   return unavailable(cat("the Redis port has answered: ", error));
 }
 

@@ -261,7 +261,7 @@ void UpdateLoad::check_status(const std::string& key, const Status& status) {
   const StatusCode code = status.code();
   if (code == StatusCode::kTooLarge || code == StatusCode::kTooManySiblings ||
       (code == StatusCode::kInvalidArgument && status.reason() != StatusReason::kNoSuchBucket) ||
-      (code == StatusCode::kCorruption && status.message().find("malformed") != std::string::npos))
+      (code == StatusCode::kCorruption && status.message().contains("malformed")))
     wrong_answer_ = Violation{"honest answers", cat("typed key ", key, ": ", status.to_string())};
 }
 
