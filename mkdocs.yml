@@ -98,4 +98,4 @@ nav:
       - docs/internals/speed.md
       - docs/internals/extending.md
       - docs/internals/simulator.md
-      - docs/testing.md
+      - docs/internals/testing.md
