@@ -150,6 +150,7 @@ class BulkWindow {
   uint64_t keys_tolerated_ = std::numeric_limits<uint32_t>::max();  // in flight, by an overloaded store
   bool is_overloaded_ = false;                                      // as the last answer has said
   TimePoint served_at_;                                             // The patience with that begins here.
+  TimePoint advanced_at_;
 };
 
 template <class Job, class Value, template <class> class Queue>
@@ -176,8 +177,11 @@ void BulkWindow<Job, Value, Queue>::work_while(const Condition& goes_on, std::op
 
 template <class Job, class Value, template <class> class Queue>
 void BulkWindow<Job, Value, Queue>::poll() {
-  // The time that the user has spent elsewhere must not use up the patience.
-  if (!is_overloaded_) served_at_ = Clock::now();
+  // The time that the user has spent elsewhere must not use up the patience. Under overload, a user that
+  // waits by itself for the next try is back within the longest pause.
+  const TimePoint now = Clock::now();
+  const TimePoint expected_at = std::min<TimePoint>(advanced_at_ + rule_.pause_max, now);
+  served_at_ = is_overloaded_ ? served_at_ + (now - expected_at) : now;
   advance(answers_->take_arrived());
 }
 
@@ -190,7 +194,7 @@ void BulkWindow<Job, Value, Queue>::await_answers(std::optional<TimePoint> deadl
 
 template <class Job, class Value, template <class> class Queue>
 void BulkWindow<Job, Value, Queue>::advance(std::vector<Answer> answers) {
-  const TimePoint now = Clock::now();
+  const TimePoint now = advanced_at_ = Clock::now();
   for (Answer& answer : answers) handle(answer.first, std::move(answer.second), now);
   while (!paused_.empty() && paused_.begin()->first <= now)
     ready_.push_back(paused_.extract(paused_.begin()).mapped());

@@ -12,9 +12,8 @@ namespace {
 
 // Reads that couldn't wait must not leave a rest that outlasts their backup.
 constexpr Duration kBackupRestMax = std::chrono::seconds(1);
-// A backup loses its moment after a day. Reads count as one backup's until they pause for a minute.
+// A backup loses its moment after a day.
 constexpr Duration kBackupGivesWayFor = std::chrono::hours(6);
-constexpr Duration kGapBetweenBackups = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -25,10 +24,9 @@ void BackupPace::add(Time deadline, std::function<void()> start, Time now) {
 }
 
 // A rest ends only at a tick, so the time since its end counts towards the next one.
-void BackupPace::on_read(const DiskWork& work, Time now) {
-  if (now - kGapBetweenBackups > std::exchange(read_at_, now)) began_at_ = now;
+void BackupPace::on_read(const DiskWork& work, Duration pin_age, Time now) {
   Duration rest = charge_(work);
-  if (now - began_at_ >= kBackupGivesWayFor || planted(Plant::kUnpacedBackup)) rest = {};
+  if (pin_age >= kBackupGivesWayFor || planted(Plant::kUnpacedBackup)) rest = {};
   if (rest == Duration()) {
     rests_until_ = Time::min();
     while (!waiting_.empty()) start_first();

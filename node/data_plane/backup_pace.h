@@ -23,7 +23,8 @@ class BackupPace {
 
   // `start` is called now or later.
   void add(Time deadline, std::function<void()> start, Time now);
-  void on_read(const DiskWork& work, Time now);
+  // `pin_age` is zero for a read of the live store.
+  void on_read(const DiskWork& work, Duration pin_age, Time now);
   void tick(Time now);
   bool has_waiting() const { return !waiting_.empty(); }
   void clear() { waiting_.clear(); }
@@ -39,8 +40,6 @@ class BackupPace {
   const Charge charge_;
   std::deque<Waiting> waiting_;
   Time rests_until_ = Time::min();
-  Time read_at_ = Time::min();
-  Time began_at_;
 };
 
 }  // namespace ringkv

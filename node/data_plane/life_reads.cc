@@ -70,7 +70,8 @@ void LifeReads::read(ReadRecord read) {
 
 void LifeReads::read(ReadSlice read) {
   if (read.step.selection)
-    return read_for_backup(nullptr, std::move(read), [this](SliceRead found) { on_read_(std::move(found)); });
+    return read_for_backup(nullptr, {}, std::move(read),
+                           [this](SliceRead found) { on_read_(std::move(found)); });
   auto result = std::make_shared<SliceRead>();
   result->ticket = read.ticket;
   const bool has_company = is_short(read.step);
@@ -86,17 +87,18 @@ void LifeReads::read(ReadSlice read) {
   reads_.add_alone(read.deadline, std::move(job));
 }
 
-void LifeReads::read_for_backup(Engine* pin, ReadSlice read, std::function<void(SliceRead)> then) {
+void LifeReads::read_for_backup(Engine* pin, Duration pin_age, ReadSlice read,
+                                std::function<void(SliceRead)> then) {
   auto result = std::make_shared<SliceRead>(SliceRead{.ticket = read.ticket});
   DiskReads::Read job{[pin, step = std::move(read.step), result](Engine& live) {
                         take(scan_slice(pin != nullptr ? *pin : live, step), result->slice, result->status);
                         return Amount::kMuch;
                       },
-                      [this, result, then = std::move(then)](bool in_time) {
+                      [this, result, pin_age, then = std::move(then)](bool in_time) {
                         if (!in_time) result->status = passed_over();
                         const ScanSlice& slice = result->slice;
                         backup_pace_.on_read(
-                            {.seeks = 1, .records = slice.records_seen, .bytes = slice.bytes_seen},
+                            {.seeks = 1, .records = slice.records_seen, .bytes = slice.bytes_seen}, pin_age,
                             clock_.now());
                         then(std::move(*result));
                       }};

@@ -34,8 +34,8 @@ class LifeReads {
   void read(ReadRecord read);
   void read(ReadSlice read);
   // The pin must stay until `then` is called, or until clear() was called and all workers have ended.
-  void read_pin(Engine& pin, ReadSlice read, std::function<void(SliceRead)> then) {
-    read_for_backup(&pin, std::move(read), std::move(then));
+  void read_pin(Engine& pin, Duration age, ReadSlice read, std::function<void(SliceRead)> then) {
+    read_for_backup(&pin, age, std::move(read), std::move(then));
   }
   // These reads run in the background.
   void read(ReadRange read);
@@ -59,7 +59,7 @@ class LifeReads {
 
  private:
   // Without a pin, it reads the live store.
-  void read_for_backup(Engine* pin, ReadSlice read, std::function<void(SliceRead)> then);
+  void read_for_backup(Engine* pin, Duration pin_age, ReadSlice read, std::function<void(SliceRead)> then);
   template <class Answer, class Work>
   void read_in_background(uint64_t ticket, Work work);
 

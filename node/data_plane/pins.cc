@@ -147,7 +147,7 @@ void Pins::pass_on(Pin& pin, MessageOutbox& of_replica, MessageOutbox& outbox) {
   if (auto* read = std::get_if<ReadSlice>(&message)) {
     ++pin.jobs;
     read->step.whole_intents = true;
-    return parts_.reads.read_pin(*pin.engine, std::move(*read),
+    return parts_.reads.read_pin(*pin.engine, parts_.clock.now() - pin.held_at, std::move(*read),
                                  [this, &pin](SliceRead found) { on_slice(pin, std::move(found)); });
   }
   auto& reply = std::get<ReplicaScanReply>(message);

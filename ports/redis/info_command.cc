@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "ports/redis/command_groups.h"
+#include "ports/redis/scripts/script_cache.h"
 #include "ringkv/version.h"
 
 namespace ringkv {
@@ -26,13 +27,15 @@ std::string server_lines(const RespSession& session) {
   const Member* self = ring == nullptr ? nullptr : ring->find_member(port.settings.node_name);
   const auto uptime =
       std::chrono::duration_cast<std::chrono::seconds>(port.node.clock.now() - port.opened_at);
+  // By a new run_id, a client notices that the cache of scripts is empty.
+  const std::string run_id = ScriptCache::digest_of(cat(port.node.service.latest_boot().value));
   return info_line("redis_version", kRespRedisVersion) + info_line("redis_mode", "standalone") +
          info_line("server_name", "ringkv") + info_line("ringkv_version", version()) +
          info_line("ringkv_node", port.settings.node_name) +
          info_line("ringkv_site", self == nullptr ? "" : self->site) +
          info_line("ringkv_epoch", ring == nullptr ? 0 : ring->epoch) + info_line("os", "Linux") +
          info_line("arch_bits", 8 * sizeof(void*)) + info_line("process_id", port.settings.process().id) +
-         info_line("uptime_in_seconds", uptime.count()) +
+         info_line("run_id", run_id) + info_line("uptime_in_seconds", uptime.count()) +
          info_line("uptime_in_days", std::chrono::floor<std::chrono::days>(uptime).count());
 }
 

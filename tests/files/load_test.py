@@ -119,6 +119,18 @@ class Loading(FileCase):
                 self.assertEqual(self.stored(), {row["key"]: row["value"] for row in rows} | {"k0": "changed since"})
                 self.assertFalse(path.with_name(name + ".progress").exists())
 
+    def test_a_resumed_load_rejects_no_row_twice(self):
+        rejected = self.node.directory / "twice.csv"
+        content = "key,value\na,1\n,bad\nb,2\n"
+        self.load("a.csv", content, "--stop-on-error", "--rejected", rejected, code=WRONG_USE)
+        self.kvctl("load", self.write("a.csv", content), "--resume", "--rejected", rejected, code=WRONG_USE)
+        self.assertEqual(rejected.read_text(), "key,value\n,bad\n")
+
+    def test_nan_and_infinity_are_named(self):
+        for number in "NaN", "Infinity", "-Infinity":
+            self.load("a.jsonl", f'{{"key": "a", "value": "1"}}\n{{"key": "b", "value": {number}}}\n', code=WRONG_USE)
+            self.assert_said("line 2", "JSON has no NaN or Infinity")
+
     def test_the_largest_value_loads_and_a_larger_one_is_named(self):
         largest = "x" * (16 << 20)
         self.assertEqual(self.load("a.csv", f"key,value\na,{largest}\nb,{largest}y\nc,\n", "--timeout", "60s",

@@ -92,6 +92,15 @@ class Headers(FileCase):
                     self.assertEqual(self.load("a.csv", f"{titles}{header}\na,1\nb,2\n"), AB)
                     self.assert_said(f"skipped {named} as a title")
 
+    def test_any_number_of_comments_above_the_rows_is_skipped(self):
+        for count in 2, 30, 300:
+            comments = "# A sentence, with a comma\n#\n" * count
+            for name, rows in (("a.tab", "#code\tname\na\t1\nb\t2\n"), ("a.csv", "key,value\na,1\nb,2\n"),
+                               ("b.csv", "a,1\nb,2\n")):
+                with self.subTest(count=count, name=name):
+                    self.assertEqual(self.load(name, comments + rows), AB)
+                    self.assert_said(f"skipped lines 1 to {2 * count} as a title")
+
     def test_data_above_a_row_that_looks_like_a_header_is_no_title(self):
         self.assertEqual(self.load("a.csv", "name,meaning\nfoo,2\nbar,3\nkey,value\nc,3\n"),
                          {"foo": "2", "bar": "3", "key": "value", "c": "3"})

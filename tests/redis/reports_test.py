@@ -1,4 +1,5 @@
 """An operator can see the commands that the Redis port refuses, and the number of keys."""
+import re
 import unittest
 
 from connections import Connection
@@ -42,6 +43,17 @@ class Reports(unittest.TestCase):
         with Connection(self.node.resp_port) as connection:
             self.assertEqual(connection.pipeline([["SELECT", 1], ["MSET", *range(202)], ["DBSIZE"]]), ["OK", "OK", 101])
         self.assertEqual(self.counts("resp.non_atomic."), {"mset": 1})
+
+    def test_the_run_id_changes_only_with_a_restart(self):
+        def run_id():
+            with Connection(self.node.resp_port) as connection:
+                return re.search(rb"\nrun_id:([0-9a-f]{40})\r", connection.call("INFO", "server"))[1]
+
+        first = run_id()
+        self.assertEqual(run_id(), first)
+        self.node.end()
+        self.node.start()
+        self.assertNotEqual(run_id(), first)
 
     def test_info_counts_the_keys_of_each_database(self):
         self.send("MSET a 1 b 2; SETEX c 1000 3; SELECT 1; SET a 1")

@@ -246,6 +246,17 @@ TEST_F(BulkWindowTest, SpendsNoPatienceWhileItsUserIsAway) {
   EXPECT_EQ(results_.at("job"), Status());
 }
 
+TEST_F(BulkWindowTest, SpendsNoPatienceWhileItsUserIsAwayAfterARefusal) {
+  store_ = [](const std::string&) { return now_ms() < 61'000 ? overloaded("busy") : Status(); };
+  add("job");
+  window_.wait_until(SimulatedTime(20ms));
+
+  SimulatedClock::time += 60s;
+  window_.drain();
+
+  EXPECT_EQ(results_.at("job"), Status());
+}
+
 TEST_F(BulkWindowTest, WorksWhileItWaitsForATime) {
   store_ = [](const std::string&) { return now_ms() == 0 ? unavailable("down") : Status(); };
   add("job");

@@ -13,6 +13,7 @@ using Json = nlohmann::json;
 
 // Builds nothing, so a deep or long text needs little memory.
 struct SyntaxCheck {
+  std::string_view text;
   std::string error;
 
   static bool null() { return true; }
@@ -34,6 +35,10 @@ struct SyntaxCheck {
     std::string_view cause = why.what();
     cause = cause.substr(0, cause.find("; last read"));
     if (const size_t dash = cause.find(" - "); dash != std::string_view::npos) cause.remove_prefix(dash + 3);
+    // Python's json module writes these.
+    const std::string_view rest = text.substr(std::min(position - 1, text.size()));
+    if (rest.starts_with("NaN") || rest.starts_with("Infinity"))
+      cause = "JSON has no NaN or Infinity; write null or a string instead";
     error = "at byte " + std::to_string(position) + ", " + std::string(cause.substr(0, kCauseBytesMax));
     return false;
   }
@@ -102,7 +107,7 @@ std::string json_string(std::string_view text) { return Json(text).dump(); }
 Result<JsonObject> JsonObject::parse(std::string_view text) {
   text = without_blanks(text);
   if (!text.starts_with('{')) return not_an_object(text);
-  if (SyntaxCheck check; !Json::sax_parse(text, &check)) {
+  if (SyntaxCheck check{text}; !Json::sax_parse(text, &check)) {
     if (!is_utf8(text)) return invalid_argument(kNotUtf8);
     return invalid_argument("isn't a JSON object: " + check.error);
   }

@@ -16,12 +16,21 @@ constexpr size_t kSampleRowsMax = 100;
 constexpr size_t kTitleRowsMax = 20;
 constexpr const char* kDigits = "0123456789";
 
-// Returns the rows that are not blank, after the first `skipped_lines` lines.
+bool is_comment(const TableRow& one) {
+  return one.row.text.starts_with("# ") || (one.row.text.starts_with('#') && one.cells.size() == 1);
+}
+
+size_t leading_comments(const std::vector<TableRow>& rows) {
+  return static_cast<size_t>(std::ranges::find_if_not(rows, is_comment) - rows.begin());
+}
+
+// Returns the rows that are not blank, after the first `skipped_lines` lines. Leading comments don't count
+// towards the size of the sample.
 std::vector<TableRow> sample_rows(std::string_view head, bool is_cut, char delimiter,
                                   uint64_t skipped_lines) {
   ByteStream in(head);
   std::vector<TableRow> rows;
-  while (rows.size() < kSampleRowsMax) {
+  for (size_t comments = 0; rows.size() < comments + kSampleRowsMax;) {
     std::optional<TableRow> one = next_table_row(in, delimiter);
     if (!one) break;
     if (one->is_blank() || one->row.lines.first <= skipped_lines) continue;
@@ -29,6 +38,7 @@ std::vector<TableRow> sample_rows(std::string_view head, bool is_cut, char delim
       if (!rows.empty()) break;
       one->row.fault = {};  // The cut may lie within quotes.
     }
+    if (comments == rows.size() && is_comment(*one)) ++comments;
     rows.push_back(*std::move(one));
   }
   return rows;
@@ -56,7 +66,9 @@ char likeliest_delimiter(std::string_view head, bool is_cut, char likely, const 
   char best = likely;
   std::tuple<bool, bool, size_t, size_t> best_score;
   for (const char delimiter : {'\t', ';', ','}) {
-    const std::vector<TableRow> rows = sample_rows(head, is_cut, delimiter, 0);
+    std::vector<TableRow> rows = sample_rows(head, is_cut, delimiter, 0);
+    if (const size_t comments = leading_comments(rows); comments < rows.size())
+      rows.erase(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(comments));
     const auto first =
         std::find_if(rows.begin(), rows.end(), [](const TableRow& one) { return one.cells.size() > 1; });
     if (first == rows.end()) continue;
@@ -127,8 +139,9 @@ Result<std::optional<size_t>> find_header(const std::vector<TableRow>& rows, con
   using Found = std::optional<size_t>;
   if (options.header == false) return Found();
   if (names_columns(rows[0], options)) return Found(0);
-  const size_t searched = std::min(rows.size(), kTitleRowsMax + 1);
-  for (size_t index = 1; index < searched; ++index) {
+  const size_t comments = leading_comments(rows);
+  const size_t searched = std::min(rows.size(), comments + kTitleRowsMax + 1);
+  for (size_t index = std::max<size_t>(comments, 1); index < searched; ++index) {
     if (are_titles_above(rows, index, options)) return Found(index);
   }
   if (options.header == true) return Found(0);
@@ -141,8 +154,8 @@ Result<std::optional<size_t>> find_header(const std::vector<TableRow>& rows, con
         " looks like the header, but the rows above it may be titles or data; remove them, "
         "or give --header or --no-header to load them");
   }
-  const auto first =
-      std::find_if(rows.begin(), rows.end(), [](const TableRow& one) { return one.cells.size() > 1; });
+  const auto first = std::find_if(rows.begin() + static_cast<std::ptrdiff_t>(comments % rows.size()),
+                                  rows.end(), [](const TableRow& one) { return one.cells.size() > 1; });
   if (first == rows.end()) return Found(0);
   const auto index = static_cast<size_t>(first - rows.begin());
   return looks_like_data(rows, index, options) || index > 0 ? Found() : Found(0);
@@ -231,14 +244,18 @@ Result<TableStart> find_table_start(std::string_view head, bool is_cut, char lik
   const Result<std::optional<size_t>> found = find_header(start.rows, options);
   if (!found.ok()) return found.status();
   const std::optional<size_t> index = *found;
+  // If all rows look like comments, they are data.
+  const size_t comments = options.header == false ? 0 : leading_comments(start.rows) % start.rows.size();
+  const auto first = start.rows.begin() + static_cast<std::ptrdiff_t>(index.value_or(comments));
+  for (auto title = start.rows.begin(); title != first; ++title) start.titles.push_back(title->row.lines);
+  if (!start.titles.empty()) start.skipped_lines = start.titles.back().last;
+  start.rows.erase(start.rows.begin(), first);
   if (!index) return start;
-  const auto header = start.rows.begin() + static_cast<std::ptrdiff_t>(*index);
-  if (!header->row.fault.ok())
-    return invalid_argument("the header in " + header->row.lines.text() + ": " + header->row.fault.message());
+  const FileRow& header = start.rows.front().row;
+  if (!header.fault.ok())
+    return invalid_argument("the header in " + header.lines.text() + ": " + header.fault.message());
   start.has_header = true;
-  start.skipped_lines = header->row.lines.last;
-  for (auto title = start.rows.begin(); title != header; ++title) start.titles.push_back(title->row.lines);
-  start.rows.erase(start.rows.begin(), header);
+  start.skipped_lines = header.lines.last;
   return start;
 }
 

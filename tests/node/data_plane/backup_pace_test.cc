@@ -27,14 +27,14 @@ class BackupPaces : public testing::Test {
 
 TEST_F(BackupPaces, StartOneReadAfterEachRest) {
   add();
-  pace_.on_read({}, now_);
+  pace_.on_read({}, {}, now_);
   add();
   add();
   pass(milliseconds(80));
   EXPECT_EQ(started_, 1);
   pass(milliseconds(10));
   EXPECT_EQ(started_, 2);
-  pace_.on_read({}, now_);
+  pace_.on_read({}, {}, now_);
   pass(milliseconds(90));
   EXPECT_EQ(started_, 2);
   pass(milliseconds(10));
@@ -43,7 +43,7 @@ TEST_F(BackupPaces, StartOneReadAfterEachRest) {
 
 TEST_F(BackupPaces, HoldNoReadForMoreThanAQuarterOfItsTime) {
   rest_ = std::chrono::hours(1);
-  pace_.on_read({}, now_);
+  pace_.on_read({}, {}, now_);
   add(milliseconds(400));
   pass(milliseconds(99));
   EXPECT_EQ(started_, 0);
@@ -51,25 +51,26 @@ TEST_F(BackupPaces, HoldNoReadForMoreThanAQuarterOfItsTime) {
   EXPECT_EQ(started_, 1);
 }
 
-TEST_F(BackupPaces, EndAfterSixHoursOfOneBackup) {
+TEST_F(BackupPaces, EndAfterSixHoursOfOneBackupAndBeginAgainWithTheNext) {
   const auto is_held_after = [this](Duration reading) {
-    for (const Time end = now_ + reading; now_ < end; pass(std::chrono::seconds(30))) pace_.on_read({}, now_);
-    pace_.on_read({}, now_);
+    for (const Time began = now_; now_ <= began + reading; pass(std::chrono::seconds(30)))
+      pace_.on_read({}, now_ - began, now_);
+    pace_.on_read({}, reading, now_);
     add();
     return pace_.has_waiting();
   };
   EXPECT_TRUE(is_held_after(std::chrono::hours(5)));
-  EXPECT_FALSE(is_held_after(std::chrono::hours(1)));
-  pass(std::chrono::minutes(2));
+  EXPECT_TRUE(is_held_after(std::chrono::hours(5)));
+  EXPECT_FALSE(is_held_after(std::chrono::hours(6)));
   EXPECT_TRUE(is_held_after({}));
 }
 
 TEST_F(BackupPaces, HoldNothingOnceTheClientsAreGone) {
-  pace_.on_read({}, now_);
+  pace_.on_read({}, {}, now_);
   for (int i = 0; i < 3; ++i) add();
   rest_ = {};
 
-  pace_.on_read({}, now_);
+  pace_.on_read({}, {}, now_);
 
   EXPECT_EQ(started_, 3);
 }

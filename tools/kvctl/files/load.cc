@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -17,6 +18,8 @@ namespace ringkv::tools {
 namespace {
 
 Status stopped_at_bad_row() { return invalid_argument("--stop-on-error ends the load at the first bad row"); }
+
+constexpr size_t kRefusedAheadBytesMax = size_t{16} << 20;
 
 class Load {
  public:
@@ -38,7 +41,7 @@ class Load {
     // Bulk imports go in the order of tokens, so they would store rows far behind one that a node refuses.
     if (verb_.stop_on_error) loader_.write_singly();
     Status status = find_start();
-    if (status.ok()) status = input_.open_rejected(/*append=*/input_.position().row > 0);
+    if (status.ok()) status = input_.open_rejected(/*append=*/input_.refused() > 0);
     if (!status.ok()) return fail(status);
     input_.when_quiet([this] { return finish_rows_under_way(); });
     if (input_.may_be_pipe()) loader_.set_batch_age_max(std::chrono::seconds(1));
@@ -49,6 +52,7 @@ class Load {
     if (status.ok() && stop_row_ != 0) status = stopped_at_bad_row();
     if (status.ok()) status = job_.check_bucket();
     keep();
+    if (status.ok() || !keeps_progress_ || stop_row_ != 0) write_rejected_up_to(input_.position().row);
     return status.ok() ? end() : end_early(status);
   }
 
@@ -93,7 +97,9 @@ class Load {
       if (Status status = is_due ? stop_if_dropped() : Status(); !status.ok()) return status;
       if (Status status = take(*std::move(row)); !status.ok()) return status;
       input_.show_progress();
-      if (is_due) keep();
+      const bool holds_much = refused_ahead_bytes_ > kRefusedAheadBytesMax;
+      if (Status status = holds_much ? loader_.finish() : Status(); !status.ok()) return status;
+      if (is_due || holds_much) keep();
     }
     return {};
   }
@@ -132,9 +138,23 @@ class Load {
   }
 
   void refuse(const Position& position, const std::string& text, const Status& why) {
-    input_.refuse({position.first_line, position.line}, text, why);
-    refused_ahead_.insert(position.row);
+    input_.refuse({position.first_line, position.line}, why);
+    // A resumed load may meet the row again, so it is written only when the progress has passed it.
+    if (keeps_progress_) {
+      refused_ahead_.emplace(position.row, text);
+      refused_ahead_bytes_ += text.size();
+    } else {
+      input_.write_rejected(text);
+    }
     if (verb_.stop_on_error && (stop_row_ == 0 || position.row < stop_row_)) stop_row_ = position.row;
+  }
+
+  void write_rejected_up_to(uint64_t row) {
+    while (!refused_ahead_.empty() && refused_ahead_.begin()->first <= row) {
+      const std::string text = std::move(refused_ahead_.extract(refused_ahead_.begin()).mapped());
+      refused_ahead_bytes_ -= text.size();
+      input_.write_rejected(text);
+    }
   }
 
   // The file may lie where nothing can be written.
@@ -143,7 +163,7 @@ class Load {
     const Position acknowledged = loader_.acknowledged();
     if (stop_row_ != 0 && acknowledged.row >= stop_row_) return;  // A resumed load must meet that row again.
     done_ = acknowledged;
-    refused_ahead_.erase(refused_ahead_.begin(), refused_ahead_.upper_bound(done_.row));
+    write_rejected_up_to(done_.row);
     if (!keeps_progress_ || done_.line == 0 || !input_.check_some_row_was_good().ok()) return;
     if (kept_.write({done_.line, done_.checksum, input_.refused() - refused_ahead_.size()})) return;
     keeps_progress_ = false;
@@ -183,8 +203,9 @@ class Load {
   ProgressFile kept_;
   Position done_;
   Status dropped_;
-  uint64_t stop_row_ = 0;             // the bad row that ends a load with --stop-on-error
-  std::set<uint64_t> refused_ahead_;  // rows that a resumed load would meet again
+  uint64_t stop_row_ = 0;                          // the bad row that ends a load with --stop-on-error
+  std::map<uint64_t, std::string> refused_ahead_;  // rows that a resumed load would meet again
+  size_t refused_ahead_bytes_ = 0;
   std::chrono::steady_clock::time_point kept_at_ = std::chrono::steady_clock::now();
   BatchLoader loader_;
 };
@@ -210,7 +231,10 @@ Result<uint64_t> check_rows(LoadInput& input, const LoadVerb& verb) {
     if (!read.ok()) return read.status();
     const std::optional<FileRow>& row = *read;
     if (!row) break;
-    if (!row->fault.ok()) input.refuse(row->lines, row->text, row->fault);
+    if (!row->fault.ok()) {
+      input.refuse(row->lines, row->fault);
+      input.write_rejected(row->text);
+    }
     if (row->entry && !row->entry->values.empty() && entries++ < kEntriesShown) show_entry(*row->entry);
     input.show_progress();
   }

@@ -181,12 +181,14 @@ Status LoadInput::open_rejected(bool append) {
   return {};
 }
 
-void LoadInput::refuse(const LineRange& lines, const std::string& text, const Status& why) {
+void LoadInput::write_rejected(const std::string& text) {
+  if (!rejected_.is_open() || text.empty()) return;
+  if (std::exchange(rejected_needs_heading_, false)) rejected_ << rows_.reader->heading();
+  rejected_ << text << '\n' << std::flush;
+}
+
+void LoadInput::refuse(const LineRange& lines, const Status& why) {
   ++refused_;
-  if (rejected_.is_open() && !text.empty()) {
-    if (std::exchange(rejected_needs_heading_, false)) rejected_ << rows_.reader->heading();
-    rejected_ << text << '\n' << std::flush;
-  }
   if (has_good_row_ || verb_.stop_on_error) return tell({lines, why});
   if (waiting_.size() < kWaitingFaultsMax) waiting_.push_back({lines, why});
 }

@@ -46,10 +46,11 @@ class LoadInput {
 
   // Creates the file of --rejected, or appends to it.
   Status open_rejected(bool append);
+  void write_rejected(const std::string& text);
 
   // Names a bad row. While no row has been good the messages wait, because a file with only bad rows gets
   // one.
-  void refuse(const LineRange& lines, const std::string& text, const Status& why);
+  void refuse(const LineRange& lines, const Status& why);
   uint64_t refused() const { return refused_; }
 
   // Call when the rows up to here turn out to be done by an earlier load.
