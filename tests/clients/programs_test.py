@@ -50,6 +50,14 @@ class Programs(unittest.TestCase):
                 self.assertEqual(output_of(*command, RINGKV_URL=node.url, RINGKV_NODE=node.address), shown)
 
     @unittest.skipUnless("typescript" in CLIENTS, "RINGKV_CLIENTS leaves it out")
+    def test_node_runs_the_typescript_page_without_a_compiler(self):
+        source, shown = example_of("typescript")
+        file = project_of("typescript") / "shop.mts"
+        file.write_text(source)
+        with Node(http=True) as node:
+            self.assertEqual(output_of("node", file, RINGKV_URL=node.url), shown)
+
+    @unittest.skipUnless("typescript" in CLIENTS, "RINGKV_CLIENTS leaves it out")
     def test_the_tarball_has_the_types_for_its_page_and_works_with_require(self):
         project = project_of("typescript")
         (project / "typed.ts").write_text(example_of("typescript")[0])

@@ -28,12 +28,12 @@ OWNERS = ("ada", "bob")
 
 @functools.cache
 def program() -> pathlib.Path:
-    """Compiles the example with its own build script, against the installed package."""
+    """Checks the example's types against the installed package. Node.js only strips them."""
     project = project_of("typescript")
     shutil.copy(EXAMPLE / "tracker.ts", project)
-    _, *words = json.loads((EXAMPLE / "package.json").read_text())["scripts"]["build"].split()
-    output_of(NODE_MODULES / ".bin/tsc", *words, "--typeRoots", NODE_MODULES / "@types", "--types", "node", cwd=project)
-    return project / "tracker.js"
+    output_of(NODE_MODULES / ".bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--module", "nodenext",
+              "--typeRoots", NODE_MODULES / "@types", "--types", "node", "tracker.ts", cwd=project)
+    return project / "tracker.ts"
 
 
 def tracker(nodes: Iterable[Node], *words: str) -> subprocess.CompletedProcess[str]:

@@ -147,11 +147,16 @@ await test("a blocked event loop loses its lock", async () => {
 });
 
 await test("disposal releases a lock, and closes a mirror", async () => {
-  await (await db.lock("disposed"))[Symbol.asyncDispose]();
+  {
+    await using lock = await db.lock("disposed");
+    assert.ok(lock.held);
+  }
   assert.equal((await db.get("disposed")).found, false);
   const mirror = await db.mirror("quiet/");
-  assert.deepEqual(await mirror.changes({ wait: 1 }), []);
-  mirror[Symbol.dispose]();
+  {
+    using open = mirror;
+    assert.deepEqual(await open.changes({ wait: 1 }), []);
+  }
   await assert.rejects(mirror.changes(), { code: "CLOSED" });
 });
 

@@ -25,7 +25,7 @@ def build_driver(client, checkout):
     if client == "typescript":
         package = drivers / "node_modules/ringkv"
         output_of(NODE_MODULES / ".bin/tsc", "--project", source, "--typeRoots", NODE_MODULES / "@types",
-                  "--noEmit", "false", "--outDir", package / "dist")
+                  "--noEmit", "false", "--rootDir", source / "src", "--outDir", package / "dist")
         shutil.copy(source / "package.json", package)
         return ["node", drivers / "driver.mjs"]
     return [sys.executable, drivers / "driver.py"]

@@ -1,7 +1,7 @@
 // Drives a headless browser for browser.py. Each line of input is a JSON command, and gets one line of JSON back.
 // Usage: node browser.cjs (chromium | firefox) PATH_OF_THE_BROWSER
 const readline = require("node:readline");
-const { chromium, _bidiFirefox: firefox } = require("playwright-core");
+const { chromium, firefox } = require("playwright-core");
 
 let page;
 let events = { errors: [], requests: [] };
@@ -54,24 +54,20 @@ const commands = {
 
 async function main() {
   const [kind, executablePath] = process.argv.slice(2);
-  // WebDriver BiDi drives an ordinary Firefox. The default protocol needs a build that Playwright has patched.
-  const browser = await (kind === "firefox"
+  // This channel drives an ordinary Firefox by WebDriver BiDi. The default needs a build that Playwright has patched.
+  await using browser = await (kind === "firefox"
     ? firefox.launch({ executablePath, channel: "moz-firefox" })
     : chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] }));
-  try {
-    // The test clusters make their own CAs, which the browser does not know.
-    page = await browser.newPage({ ignoreHTTPSErrors: true });
-    recordEvents();
-    for await (const line of readline.createInterface({ input: process.stdin })) {
-      const [name, ...parameters] = JSON.parse(line);
-      try {
-        console.log(JSON.stringify({ result: (await commands[name](...parameters)) ?? null }));
-      } catch (error) {
-        console.log(JSON.stringify({ error: error.message }));
-      }
+  // The test clusters make their own CAs, which the browser does not know.
+  page = await browser.newPage({ ignoreHTTPSErrors: true });
+  recordEvents();
+  for await (const line of readline.createInterface({ input: process.stdin })) {
+    const [name, ...parameters] = JSON.parse(line);
+    try {
+      console.log(JSON.stringify({ result: (await commands[name](...parameters)) ?? null }));
+    } catch (error) {
+      console.log(JSON.stringify({ error: error.message }));
     }
-  } finally {
-    await browser.close();
   }
 }
 

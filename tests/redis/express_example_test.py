@@ -2,8 +2,11 @@
 import http.cookiejar
 import json
 import os
+import pathlib
+import shutil
 import signal
 import subprocess
+import tempfile
 import unittest
 import urllib.error
 import urllib.request
@@ -44,9 +47,11 @@ class Logins(unittest.TestCase):
         self.cluster = self.enterContext(Cluster(nodes=3, resp=True, tls=self.tls))
         prefix = f"rediss://default:{self.cluster.token}@" if self.tls else "redis://"
         urls = [f"{prefix}{node.resp_address}" for node in self.cluster.live()]
+        project = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (project / "node_modules").symlink_to(NODE_MODULES)  # `import` ignores NODE_PATH.
         app = self.enterContext(subprocess.Popen(
-            ["node", EXAMPLE / "app.cjs", *urls], stdout=subprocess.PIPE, text=True,
-            env=os.environ | {"NODE_PATH": str(NODE_MODULES), "PORT": "0", "SESSION_SECRET": "only for this test",
+            ["node", shutil.copy(EXAMPLE / "app.mjs", project), *urls], stdout=subprocess.PIPE, text=True,
+            env=os.environ | {"PORT": "0", "SESSION_SECRET": "only for this test",
                               "NODE_EXTRA_CA_CERTS": str(self.cluster.ca_file or "")}))
         self.addCleanup(app.kill)
         line = app.stdout.readline()

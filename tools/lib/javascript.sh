@@ -9,10 +9,12 @@ install_javascript_tools() {
   mkdir -p "$target"
   rm -f "$target/installed-lock.json"
   cp "$source/package.json" "$source/package-lock.json" "$target"
-  # The Redis clients ask for Node.js 20, and Debian 12 has 18. That must only be a warning, so engines aren't strict.
-  (cd "$target" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier >&2) || {
-    echo "packages: npm could not install them. It needs Node.js 18.18 or later, and access to an npm registry." >&2
+  (cd "$target" && npm ci --engine-strict --include=dev --include=optional --ignore-scripts \
+    --no-audit --no-fund --no-update-notifier >&2) || {
+    echo "packages: npm could not install them. It needs Node.js 26 or later, and access to an npm registry." >&2
     return 1
   }
+  # typescript-eslint needs TypeScript 6, which has a tsc too.
+  ln -sf ../@typescript/native/bin/tsc "$target/node_modules/.bin/tsc"
   cp "$source/package-lock.json" "$target/installed-lock.json"
 }

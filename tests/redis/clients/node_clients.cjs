@@ -18,8 +18,7 @@ async function nodeRedis() {
     assert.deepEqual(await client.multi().incr("rate").expire("rate", 5000, "NX").exec(), [1, 1]);
     const counts = Array.from({ length: 200 }, (_, i) => i + 1);
     assert.deepEqual(await Promise.all(counts.map(() => client.incr("hits"))), counts);
-    const keys = [];
-    for await (const page of client.scanIterator({ COUNT: 2 })) keys.push(...page);
+    const keys = (await Array.fromAsync(client.scanIterator({ COUNT: 2 }))).flat();
     assert.deepEqual(keys.sort(), ["cart", "greeting", "hits", "rate", "tags"]);
     await assert.rejects(client.incr("cart"), ErrorReply);
     await client.close();
@@ -45,7 +44,8 @@ async function ioredis() {
 }
 
 async function connectRedis() {
-  const { RedisStore } = require("connect-redis");
+  // The package exports its name only to `import`, which ignores NODE_PATH.
+  const { RedisStore } = require(`${process.env.NODE_PATH}/connect-redis`);
   const client = await require("redis").createClient({ url }).connect();
   const store = new RedisStore({ client, ttl: 5000, scanCount: 2 });
   const ids = ["ada", "alan", "grace"];
@@ -67,9 +67,8 @@ async function connectRedis() {
 function openKeyv() {
   const { Keyv } = require("keyv");
   const KeyvRedis = require("@keyv/redis").default;
-  const cache = new Keyv(new KeyvRedis(url, { throwOnErrors: true }), { namespace: "cache", throwOnErrors: true });
-  cache.on("error", assert.ifError);
-  return cache;
+  // A failed call throws only as long as nothing listens for "error".
+  return new Keyv(new KeyvRedis(url, { throwOnErrors: true }), { namespace: "cache" });
 }
 
 async function keyv() {
@@ -80,9 +79,7 @@ async function keyv() {
   assert.deepEqual(await cache.getMany(["b", "c"]), ["two", undefined]);
   assert.equal(await cache.delete("a"), true);
   assert.equal(await cache.has("a"), false);
-  const entries = [];
-  for await (const entry of cache.iterator()) entries.push(entry);
-  assert.deepEqual(entries, [["b", "two"]]);
+  assert.deepEqual(await Array.fromAsync(cache.iterator()), [["b", "two"]]);
   await cache.clear();
   assert.equal(await cache.get("b"), undefined);
   await cache.disconnect();
@@ -92,7 +89,7 @@ async function keyvMany() {
   const cache = openKeyv();
   await cache.setMany([{ key: "a", value: 1, ttl: 5000000 }, { key: "b", value: 2 }]);
   assert.deepEqual(await cache.hasMany(["a", "b", "c"]), [true, true, false]);
-  assert.equal(await cache.deleteMany(["a", "b"]), true);
+  assert.deepEqual(await cache.deleteMany(["a", "b"]), [true, true]);
   assert.deepEqual(await cache.getMany(["a", "b"]), [undefined, undefined]);
   await cache.disconnect();
 }

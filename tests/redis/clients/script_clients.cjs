@@ -8,7 +8,7 @@ const HOUR_MS = 3600000;
 const closers = [];
 
 const upTo = (count) => Array.from({ length: count }, (_, i) => i + 1);
-const sorted = (numbers) => [...numbers].sort((a, b) => a - b);
+const sorted = (numbers) => numbers.toSorted((a, b) => a - b);
 
 function ioredis(url) {
   const client = new (require("ioredis"))(url, { maxRetriesPerRequest: 0 });

@@ -1,13 +1,13 @@
 // An Express application whose logins survive the death of a ringkv node. README.md shows how to run it.
-const { RedisStore } = require("connect-redis");
-const express = require("express");
-const session = require("express-session");
-const { createSentinel } = require("redis");
+import { RedisStore } from "connect-redis";
+import express from "express";
+import session from "express-session";
+import { createSentinel } from "redis";
 
 const urls = process.argv.slice(2);
 const secret = process.env.SESSION_SECRET;
 if (urls.length === 0 || !secret || !urls.every((url) => /^rediss?:\/\//.test(url) && URL.canParse(url))) {
-  console.error("Usage: SESSION_SECRET=TEXT [PORT=3000] node app.cjs redis://HOST:PORT…");
+  console.error("Usage: SESSION_SECRET=TEXT [PORT=3000] node app.mjs redis://HOST:PORT…");
   process.exit(2);
 }
 
