@@ -26,6 +26,10 @@ set(RINGKV_LITTLE_OPTIMISATION "")
 if(RINGKV_QUICK_BUILD)
   set(RINGKV_LITTLE_OPTIMISATION -O0)
 endif()
+# A libstdc++ that was built for an older glibc, as conda-forge's is, would time its waits by the wall clock. A step of that
+# clock would then stretch every timeout.
+set(RINGKV_STEADY_WAITS _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+add_compile_definitions(${RINGKV_STEADY_WAITS})
 if(RINGKV_PLANTS)
   add_compile_definitions(RINGKV_PLANTS)
 endif()

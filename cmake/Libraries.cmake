@@ -16,6 +16,8 @@ list(TRANSFORM modules REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE obje
 
 add_library(ringkv STATIC ${objects})
 target_link_libraries(ringkv PUBLIC ringkv::dependencies)
+# The linker may give the library a program's own copy of an inline wait.
+target_compile_definitions(ringkv INTERFACE ${RINGKV_STEADY_WAITS})
 ringkv_link_first(ringkv "$<TARGET_OBJECTS:ringkv_units>;$<TARGET_OBJECTS:ringkv_wire>")
 
 add_library(ringkv_shared SHARED ${objects})

@@ -12,9 +12,9 @@ from projects import output_of
 FOLDER = ROOT.resolve() / "build/current-libraries"
 ENVIRONMENT, BUILD = FOLDER / "environment", FOLDER / "build"
 # This jemalloc lacks aligned_alloc, so the build must leave it out.
-PACKAGES = ("gxx=16", "cmake>=4.4", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog", "nlohmann_json",
-            "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "zstd", "lua=5.1", "icu", "gtest",
-            "benchmark")
+PACKAGES = ("gxx=16", "cmake>=4.4", "ninja", "rocksdb>=11", "libprotobuf>=6", "libboost-devel", "spdlog",
+            "nlohmann_json", "openssl", "xxhash", "cli11", "tomlplusplus", "jemalloc", "zlib", "zstd", "lua=5.1", "icu",
+            "gtest", "benchmark")
 
 
 def in_environment(*command):

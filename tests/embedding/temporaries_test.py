@@ -5,6 +5,7 @@ from processes import BIN, ROOT
 from projects import InScratchFolder, output_of
 
 PROGRAM = """
+#include <ringkv/admin.h>
 #include <ringkv/asio.h>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
@@ -22,7 +23,7 @@ boost::asio::awaitable<void> call(ringkv::AsioStore store) {
 
 int main() {
   const auto db = *ringkv::Db::open({.in_memory = true});
-  if (!db->create_bucket({.name = "b", .conflict = "consistent"}).ok()) return 1;
+  if (!ringkv::Admin(*db).create_bucket({.name = "b", .conflict = "consistent"}).ok()) return 1;
   boost::asio::io_context io;
   boost::asio::co_spawn(io, call({io.get_executor(), *db}), boost::asio::detached);
   io.run();

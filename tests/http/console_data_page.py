@@ -63,6 +63,13 @@ class DataPage(unittest.TestCase):
     def wait_for(self, selector, texts):
         wait_until(lambda: self.browser.texts(selector) == texts, f"{selector} to show {texts}")
 
+    def around_writes(self, code):
+        """The page's writes run `code`, in which `send()` makes the request and `real` is the browser's fetch."""
+        self.browser.evaluate(f"""{{ const real = fetch; window.fetch = async (url, options) => {{
+            const send = () => real(url, options);
+            if (options.method === "GET") return send();
+            {code} }}; }} null""")
+
 
 class WithBuckets(DataPage):
     @classmethod
@@ -89,10 +96,3 @@ class WithBuckets(DataPage):
     def put_many(self, keys, bucket):
         ops = [{"op": "put", "key": key, "value": "x"} for key in keys]
         self.send("POST", f"/v1/batch?bucket={bucket}", json={"ops": ops})
-
-    def around_writes(self, code):
-        """The page's writes run `code`, in which `send()` makes the request and `real` is the browser's fetch."""
-        self.browser.evaluate(f"""{{ const real = fetch; window.fetch = async (url, options) => {{
-            const send = () => real(url, options);
-            if (options.method === "GET") return send();
-            {code} }}; }} null""")

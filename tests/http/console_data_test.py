@@ -223,7 +223,8 @@ class OpenCluster(WithBuckets):
         self.update("wide", {"op": "hset", "field": "a", "value": "x" * 100_000},
                     {"op": "hset", "field": "b", "value": "small"})
         self.open(key="wide")
-        self.assertEqual(self.browser.texts("#data-state tbody .mono"), ["a", "x" * 2048 + "… (97.7 KiB)", "b", "small"])
+        self.assertEqual(self.browser.texts("#data-state tbody .mono"),
+                         ["a", "x" * 2048 + "… (97.7 KiB)", "b", "small"])
         self.click("edit-field")
         self.assertEqual(self.typed(), "x" * 100_000)
 

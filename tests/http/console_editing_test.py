@@ -52,7 +52,8 @@ class Editing(WithBuckets):
         self.update("set", {"op": "sadd", "member": "a"})
         self.update("hash", {"op": "hset", "field": "a", "value": "1"})
         self.update("counter", {"op": "incr", "by": 7})
-        for key, action, field in ("set", "add", "member"), ("hash", "add", "field"), ("counter", "increment", "amount"):
+        for key, action, field in (("set", "add", "member"), ("hash", "add", "field"),
+                                   ("counter", "increment", "amount")):
             before = self.get(key).body
             self.open(key=key)
             self.browser.page("press", f"[data-action={action}]", "Enter")
@@ -163,7 +164,7 @@ class Editing(WithBuckets):
         self.browser.wait_for_text(PROBLEM, "The outcome is unknown")
 
     def test_a_save_is_not_repeated_after_the_key_has_changed(self):
-        self.put("late", "10")
+        self.put("late", "first")
         self.lose_save("late", "edit", value="mine")
         self.put("late", "20")
         self.submit()
@@ -177,7 +178,7 @@ class Editing(WithBuckets):
         self.assertEqual(self.get("late").status, 404)
 
     def test_an_outcome_that_the_node_can_not_settle_unlocks_the_form(self):
-        self.put("lost", "10")
+        self.put("lost", "first")
         self.lose_save("lost", "edit", value="mine")
         self.around_writes("""window.fetch = real; return Response.json(
             {error: {code: "UNKNOWN_OUTCOME", outcome: "unknown", message: "lost"}}, {status: 504});""")

@@ -174,7 +174,8 @@ class Pages(unittest.TestCase):
         self.browser.wait_for_text("#slow-list", "lpush")
         self.assertEqual(self.browser.texts("#slow-list .request"), ["lpush ", "incr text", "put huge", "put timed"])
         for reason, part in zip(self.browser.texts("#slow-list .reason"),
-                                ("not support", "not an integer", "at most 16", "'junk' isn't a duration"), strict=True):
+                                ("no lists", "not an integer", "at most 16", "'junk' isn't a duration"),
+                                strict=True):
             self.assertIn(part, reason)
         self.open("/node/n1")
         self.browser.wait_for_text("#node-warnings", "has refused LPUSH")

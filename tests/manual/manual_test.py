@@ -104,7 +104,8 @@ class Examples(unittest.TestCase):
     def test_the_cpp_examples_work_on_an_empty_directory_and_again(self):
         outputs = {"README.md": ["hello\n"],
                    "docs/embedding.md": ["ada/001: hello\n", "hello\n", "bread\neggs\nmilk\n",
-                                         "Ada expires\nGrace expires\n2 sessions\n", "hello\n", "[  PASSED  ] 1 test.\n"],
+                                         "Ada expires\nGrace expires\n2 sessions\n", "hello\n",
+                                         "[  PASSED  ] 1 test.\n"],
                    "docs/hot-keys.md": ["100 likes\n"], "docs/locks.md": ["page 0\npage 1\n"]}
         self.assertEqual({str(page.relative_to(ROOT)): len(blocks) for page in PAGES
                           if (blocks := code_blocks(page, "cpp"))},

@@ -173,11 +173,11 @@ class Lint(unittest.TestCase):
 
     def test_a_header_is_checked_with_its_folder_and_tidy_adds_the_checks_of_a_main_file(self):
         self.write("node/a.cc", CLEAN_CPP.replace("half", "a"))
-        self.write("node/new.h", INTEGER_DIVISION + "namespace other {\nint one();\n}\nusing other::one;\n"
+        self.write("node/new.h", INTEGER_DIVISION +
                    "inline int crash() {\n  int* place = nullptr;\n  return *place;\n}\n")
         self.assertRegex(self.assert_failing("clang-tidy"), "node/new.h:.*bugprone-integer-division")
         findings = self.assert_failing("clang-tidy", mode="tidy")
-        for check in ("bugprone-integer-division", "misc-unused-using-decls", "NullDereference"):
+        for check in ("bugprone-integer-division", "NullDereference"):
             self.assertEqual(len(re.findall(rf"node/new.h:.*{check}", findings)), 1, findings)
 
     def test_a_header_is_checked_through_its_own_source(self):

@@ -215,9 +215,9 @@ class EndedLogins(unittest.TestCase):
         self.assertEqual(ask_on(web, token, "GET", "/v1/kv/k").status, 200)
         return native, web
 
-    def assert_ended(self, token, native, web):
+    def assert_ended(self, token, native, web, refusal="wrong token"):
         """tests/ports/access_control_test.cc holds this to its two seconds."""
-        self.assertEqual(refusal_in(native.receive(REFUSED), None), "wrong token")
+        self.assertEqual(refusal_in(native.receive(REFUSED), None), refusal)
         self.assertIsNone(native.receive(REFUSED))
         with contextlib.suppress(ConnectionError):
             self.assertEqual(web.sock.recv(1), b"")
@@ -241,7 +241,7 @@ class EndedLogins(unittest.TestCase):
         # A node corrects its own clock by the others', until it has heard that theirs have moved too.
         wait_until(lambda: all(ask(token, "GET", "/v1/kv/k", node=name).status == 401 for name in cluster.nodes),
                    "the token to expire at every node")
-        self.assert_ended(token, *connections)
+        self.assert_ended(token, *connections, refusal="wrong token: it has expired")
 
     def test_an_administrator_that_revokes_its_own_token_gets_the_answer(self):
         answer = kvctl_as(create("leaving", "admin"), "token", "revoke", "leaving")

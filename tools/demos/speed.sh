@@ -5,7 +5,7 @@
 #   busy      48 connections, against the bare limit
 #   cpu       the nodes' CPU time for a put at a low rate, against that at full load
 #   latency   latency against offered load, which is also drawn in build/latency.svg
-#   embedded  a store inside a process, beside RocksDB and SQLite: the table of docs/embedding.md
+#   embedded  a store inside a process, beside RocksDB and SQLite: the table of docs/performance.md
 #   larger    data larger than a node's memory, against data that fits
 #   frozen    the p99 while one node of five is often frozen, against the usual
 # The two sides of a ratio take turns, and the round with the median ratio is shown.

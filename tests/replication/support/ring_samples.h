@@ -55,7 +55,7 @@ inline std::vector<std::string> owner_names(const RingDescription& ring) {
 
 inline RingDescription ended(RingDescription ring) {
   ring = stepped(*switched(ring.epoch)(ring));
-  EXPECT_TRUE(ring.change->switched);
+  EXPECT_TRUE(ring.change && ring.change->switched);
   return stepped(*finished(ring.epoch)(ring));
 }
 
