@@ -75,6 +75,8 @@ endif()
 # A field that a designated initializer leaves out has its default; GCC warns of it nevertheless.
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
 add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wthread-safety>)
+# Clang also reports what the templates of Boost 1.81 use. GCC checks our own code.
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>)
 if(RINGKV_WERROR)
   add_compile_options(-Werror)
 endif()

@@ -59,7 +59,7 @@ def passes(command: Sequence[str], files: Sequence[Path | str]) -> bool:
 
 
 class ClangTidyWithoutFalseLeaks(ClangTidy):
-    """Clang 14's analyzer misses the destructor of a std::any in a temporary, and reports its value as leaked."""
+    """Clang's analyzer misses the destructor of a std::any in a temporary, and reports its value as leaked."""
 
     def _counts(self, finding: re.Match[str]) -> bool:
         if "NewDeleteLeaks" in finding[2]:

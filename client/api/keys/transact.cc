@@ -122,7 +122,8 @@ class TransactionState {
   void add(AtomicEntry change) {
     if (!mistake_.ok()) return;
     const Result<UsedKey*> used = use(change.key, change.options.bucket);
-    mistake_ = used.ok() ? merge_change((*used)->entry, std::move(change)) : used.status();
+    mistake_ = used.status();
+    if (used.ok()) mistake_ = merge_change((*used)->entry, std::move(change));
   }
 
  private:

@@ -157,7 +157,8 @@ const calls = {
     return "release" in held ? held.release() : held.close();
   },
   cancel: ({ request }) => running.get(request)?.abort(),
-  tasks: () => process.getActiveResourcesInfo().length,
+  // Node.js opens the pipes of the standard streams at their first use.
+  tasks: () => process.getActiveResourcesInfo().filter((kind) => kind !== "PipeWrap").length,
 };
 
 createInterface({ input: process.stdin }).on("line", async (line) => {

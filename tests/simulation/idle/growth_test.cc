@@ -34,7 +34,7 @@ TEST(IdleCluster, CostsANodeLittleForEachFurtherMember) {
 
     std::cout << members << " members: " << cost.connections << " connections, " << cost.bytes_per_second
               << " bytes/s sent, " << cost.ticks_per_second << " ticks/s, ring of " << ring.ring_bytes()
-              << " bytes" << std::endl;
+              << " bytes\n";
     EXPECT_EQ(cost.connections, 4.0 * (members - 1));
     EXPECT_LT(cost.bytes_per_second, 2500 + 30 * members);
     EXPECT_LT(cost.ticks_per_second, 15);

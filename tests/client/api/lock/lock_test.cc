@@ -77,7 +77,7 @@ TEST(Lock, AReleaseDeletesTheKeyOfAnAcquisitionThatWasUnderWay) {
   std::promise<std::function<void()>> sent;
   store.delay_acquisition = [&](std::function<void()> apply) { sent.set_value(std::move(apply)); };
   Lock lock(store, "job", {.lease = kLeaseMax, .timeout = 10min});
-  const auto acquired = std::async(std::launch::async, [&] { return lock.acquire(); });
+  [[maybe_unused]] const auto acquired = std::async(std::launch::async, [&] { return lock.acquire(); });
   const std::function<void()> apply = sent.get_future().get();
 
   auto released = std::async(std::launch::async, [&] { return lock.release(); });
