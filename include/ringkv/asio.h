@@ -282,7 +282,7 @@ class AsioStore {
     if constexpr (std::is_convertible_v<typename Operation::Executor, boost::asio::any_io_executor>)
       place.executor = operation.executor();
     return [place, kept = std::make_shared<Function>(std::move(function))](Transaction& transaction,
-                                                                           auto ended) {
+                                                                           const auto& ended) {
       const auto signal = std::make_shared<boost::asio::cancellation_signal>();
       const auto on_end = [signal, ended](const std::exception_ptr& thrown, Status status) {
         ended(thrown, std::move(status));

@@ -100,7 +100,7 @@ class Operation final : private Scheduler {
   const Executor& executor() const { return executor_; }
   AsyncCall& call() { return call_; }
   AsyncCall::Done<T> completion() {
-    return [this](T result) {
+    return [this](T result) {  // NOLINT(performance-unnecessary-value-param): some handlers take it over.
       Handler handler = std::move(handler_);
       asio::get_associated_cancellation_slot(handler).clear();
       place_.operations->remove(position_);  // This may destroy the operation.
@@ -151,6 +151,7 @@ auto initiate(const Place& place, asio::cancellation_type types, Token&& token, 
 template <class T, class Token, class Member, class... Arguments>
 auto initiate_call(const Place& place, asio::cancellation_type types, Token&& token, Member member,
                    Arguments... arguments) {
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): some members take them over.
   const auto start = [member](auto& operation, Arguments... kept) {
     (operation.call().*member)(std::move(kept)..., operation.completion());
   };

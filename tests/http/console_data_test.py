@@ -341,10 +341,10 @@ class Tokens(DataPage):
         self.submit()
         self.browser.wait_for_text(PROBLEM, "under another login")
         self.assertEqual(self.node.kvctl("--bucket", "carts", "get", "bob").stdout.strip(), b"15")
-        self.kvctl("--bucket", "carts", "del", "bob")
 
-        self.browser.page("click", "#data-create")
+        self.click("cancel")
         self.answer("yes")
+        self.click("edit")
         replace_token("wednesday", "guest", "read:stock")
         self.browser.page("waitForSelector", "#data-bucket option:text('stock')", {"state": "attached"})
         self.assertEqual(self.browser.texts(TEXT), [])
