@@ -101,6 +101,10 @@ class Headers(FileCase):
                     self.assertEqual(self.load(name, comments + rows), AB)
                     self.assert_said(f"skipped lines 1 to {2 * count} as a title")
 
+    def test_a_lone_comment_with_the_columns_is_the_header(self):
+        stored = self.load("a.csv", "# id,name,age\n1,Ada,36\n2,Bob,7\n")
+        self.assertEqual(json.loads(stored["1"])["name"], "Ada")
+
     def test_data_above_a_row_that_looks_like_a_header_is_no_title(self):
         self.assertEqual(self.load("a.csv", "name,meaning\nfoo,2\nbar,3\nkey,value\nc,3\n"),
                          {"foo": "2", "bar": "3", "key": "value", "c": "3"})

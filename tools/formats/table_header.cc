@@ -154,8 +154,10 @@ Result<std::optional<size_t>> find_header(const std::vector<TableRow>& rows, con
         " looks like the header, but the rows above it may be titles or data; remove them, "
         "or give --header or --no-header to load them");
   }
-  const auto first = std::find_if(rows.begin() + static_cast<std::ptrdiff_t>(comments % rows.size()),
-                                  rows.end(), [](const TableRow& one) { return one.cells.size() > 1; });
+  // A lone comment may be the header, as NumPy writes it.
+  const auto skipped = static_cast<std::ptrdiff_t>(comments > 1 ? comments % rows.size() : 0);
+  const auto first = std::find_if(rows.begin() + skipped, rows.end(),
+                                  [](const TableRow& one) { return one.cells.size() > 1; });
   if (first == rows.end()) return Found(0);
   const auto index = static_cast<size_t>(first - rows.begin());
   return looks_like_data(rows, index, options) || index > 0 ? Found() : Found(0);
