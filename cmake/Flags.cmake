@@ -66,6 +66,8 @@ add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 # A large unit holds both the client and the node. A linker with --gc-sections can then still leave out the node.
 if(RINGKV_LARGE_UNITS AND CMAKE_BUILD_TYPE STREQUAL Release AND NOT RINGKV_QUICK_BUILD AND NOT RINGKV_PROFILE)
   add_compile_options(-ffunction-sections -fdata-sections)
+  # Otherwise GCC pools the addresses of virtual tables in one section, and that would keep the node.
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fno-tree-slp-vectorize>)
 endif()
 # Nodes on different processors must compute the same results. By default, arm64 has an unsigned char, and rounds
 # a * b + c only once. -Wpsabi reports differences from GCC 9, which can't compile ringkv.

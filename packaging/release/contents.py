@@ -17,7 +17,7 @@ HEADER_LIBRARIES = [Path("usr/include", header) for header in (
     "boost/version.hpp", "CLI/CLI.hpp", "fmt/core.h", "nlohmann/json.hpp", "spdlog/spdlog.h", "toml++/toml.h",
     "xxhash.h")]
 # GCC need not come from Debian, and the licence of these files requires no notice.
-GCC_RUNTIME = re.compile(r"lib(stdc\+\+|gcc|gcc_eh|atomic|atomic_asneeded)\.a|crt(begin|end)[ST]?\.o")
+GCC_RUNTIME = re.compile(r"lib(stdc\+\+|gcc|gcc_eh|atomic|atomic_asneeded)\.(a|so)|crt(begin|end)[ST]?\.o")
 
 
 def release_time() -> int:

@@ -21,6 +21,9 @@ set(weakly_used cond_broadcast cond_destroy cond_signal cond_wait create detach 
   mutex_lock mutex_unlock once rwlock_rdlock rwlock_unlock rwlock_wrlock setspecific)
 list(TRANSFORM weakly_used PREPEND LINKER:--undefined=pthread_)
 
+# CMake's own --dependency-file would replace ours.
+set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
+
 # ringkv_static_program(NAME [LIBRARY …] [ARCHIVES ARCHIVE …]): only this program needs the LIBRARYs. Its part of
 # libringkv needs the ARCHIVEs.
 function(ringkv_static_program name)
