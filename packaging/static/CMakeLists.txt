@@ -21,6 +21,11 @@ set(weakly_used cond_broadcast cond_destroy cond_signal cond_wait create detach 
   mutex_lock mutex_unlock once rwlock_rdlock rwlock_unlock rwlock_wrlock setspecific)
 list(TRANSFORM weakly_used PREPEND LINKER:--undefined=pthread_)
 
+# After a static libstdc++, GCC would switch the linker to shared libraries.
+get_directory_property(link_options LINK_OPTIONS)
+list(REMOVE_ITEM link_options -static-libstdc++)
+set_directory_properties(PROPERTIES LINK_OPTIONS "${link_options}")
+
 # CMake's own --dependency-file would replace ours.
 set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
 
@@ -39,7 +44,8 @@ function(ringkv_static_program name)
   # tools/release reads the list of inputs to find the licences.
   # lld would link glibc's mallopt in spite of --wrap, and with it a second malloc.
   target_link_options(${target} PRIVATE -fuse-ld=bfd -static-pie LINKER:-z,relro,-z,now LINKER:--gc-sections ${weakly_used}
-    LINKER:--wrap=dlopen,--wrap=mallopt LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
+    LINKER:--wrap=dlopen,--wrap=mallopt,--wrap=malloc_info
+    LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
 endfunction()
 
 ringkv_static_program(kvnode ${RINGKV_JEMALLOC} ARCHIVES ${node_archives})

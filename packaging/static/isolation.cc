@@ -31,13 +31,14 @@ void require(bool succeeded, const char* what) {
 
 }  // namespace
 
-// The linker's option --wrap sends all calls of dlopen and mallopt here.
+// The linker's option --wrap sends all calls of dlopen, mallopt and malloc_info here.
 // NOLINTBEGIN(bugprone-reserved-identifier)
 
 // OpenSSL, RocksDB and ICU can load plugins. ringkv uses none.
 extern "C" void* __wrap_dlopen(const char* /*file*/, int /*mode*/) { return nullptr; }
 
-// glibc's mallopt would bring glibc's malloc with it, whose names clash with jemalloc's.
+// These two would bring glibc's malloc with them, whose names clash with jemalloc's.
 extern "C" int __wrap_mallopt(int /*parameter*/, int /*value*/) { return 0; }
+extern "C" int __wrap_malloc_info(int /*options*/, FILE* /*report*/) { return 0; }
 
 // NOLINTEND(bugprone-reserved-identifier)
