@@ -133,7 +133,7 @@ int run(ringkv::Db& db, uint16_t port) {
     acceptor.close();
     stop_job.emit(asio::cancellation_type::terminal);
   });
-  std::cout << "serving" << std::endl;
+  std::cout << "serving\n" << std::flush;
   io.run();
   return received;
 }
