@@ -5,7 +5,7 @@ import time
 import unittest
 
 from file_cases import FileCase, b64, json_lines
-from processes import WRONG_USE
+from processes import NOT_FOUND, WRONG_USE
 
 PAIRS = {"fruit:1": "pear", "größe": "½ \"l\"\n\\", "empty": "", "bytes": b"\xfb\xef\xfe\xff"}
 ENCODED = [{"key_b64": b64(key), "value_b64": b64(value)} for key, value in PAIRS.items()]
@@ -153,6 +153,16 @@ class OtherFields(FileCase):
                 self.kvctl("load", "-", stdin=content)
                 self.assert_said("3 stored, 0 refused, 4 skipped", "(first 'gone' in line 2)")
                 self.assertEqual(self.stored(), {"back": "2", "kept": "v"})
+
+    def test_an_expired_row_behind_more_keys_than_are_remembered_removes_no_other_value(self):
+        self.new_bucket()
+        self.kvctl("put", "kept", "v")
+        rows = "".join(f'{{"key":"{number}","value":""}}\n' for number in range(610_000))
+        expired = json_lines(*({"key": key, "value": "", "expires_at_ms": 5} for key in ("kept", "0")))
+        self.kvctl("--timeout", "60s", "load", self.write("many.jsonl", rows + expired))
+        self.assert_said("too many keys to tell for 1 expired row")
+        self.assertEqual(self.node.kvctl("--bucket", self.bucket, "get", "kept").stdout.strip(), b"v")
+        self.assertEqual(self.node.kvctl("--bucket", self.bucket, "get", "0").returncode, NOT_FOUND)
 
     def test_expiry_is_honoured(self):
         start_ms = int(time.time() * 1000)

@@ -142,7 +142,11 @@ void LoadInput::apply_flags(FileRow& row) {
   if (!entry.values.empty() && index_fit_) index_fit_->add(entry, row.lines);
   if (!entry.values.empty()) return repeated_keys_.add(entry.key, row.lines);
   ++expired_;
-  if (!repeated_keys_.may_contain(entry.key)) return row.entry.reset();
+  if (!repeated_keys_.contains(entry.key)) {
+    // A removal on a guess could destroy a value that this load has not written.
+    if (repeated_keys_.may_contain(entry.key)) ++expired_in_doubt_;
+    return row.entry.reset();
+  }
   // The later row wins although it has expired, so the value of the earlier row must go.
   repeated_keys_.add(entry.key, row.lines);
   entry = LoadEntry{entry.key, {}};
@@ -254,6 +258,10 @@ Status LoadInput::report() {
     say("warning: the bucket has a ttl, but " + counted(permanent_, "row") +
         " will never expire, because of \"expires_at_ms\": 0 or as a dumped hash or set; --ttl gives such "
         "rows an expiry");
+  }
+  if (expired_in_doubt_ > 0) {
+    say("warning: the file has too many keys to tell for " + counted(expired_in_doubt_, "expired row") +
+        " whether an earlier row has the same key; the value of such a row stays");
   }
   if (!has_good_row_ && refused_ == 0) say("warning: " + name_ + " has no keys");
   if (!rejected_.is_open() || rejected_.good()) return {};

@@ -96,6 +96,7 @@ class LoadInput {
   std::vector<Fault> waiting_;
   uint64_t refused_ = 0;
   uint64_t expired_ = 0;
+  uint64_t expired_in_doubt_ = 0;
   uint64_t permanent_ = 0;  // rows that never expire although the bucket has a ttl
   RepeatedKeys repeated_keys_;
   std::optional<std::string> first_named_bucket_;
