@@ -17,7 +17,7 @@ from loads import check_failures, kvctl_for_each_first_node, wait_for_more_write
 from old_clients import Withdrawals, old_drivers
 from old_release import NEW, V0_7, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, statistic, wait_converged, wait_hints_drained, wait_joined, wait_until
-from racing_writes import RacingWrites
+from racing_writes import RACING, RacingWrites
 from registers import BUCKET, Registers
 
 BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(5000)}
@@ -108,6 +108,8 @@ class InterruptedUpgrade(unittest.TestCase):
             self.assertEqual(listed(node, "issues", "--index", "by-n"), list(issues))
 
     def test_racing_writes_to_a_large_hash_and_large_values_are_kept(self):
+        ctl(self.nodes[0], "bucket", "create", RACING)
+        wait_until(lambda: len(self.cluster.ring_digests()) == 1, "all nodes to know the bucket")
         racing = self.enterContext(RacingWrites(self.enterContext(old_drivers(self.release, self.nodes))))
         self.loads.append(racing)
         self.upgrade()

@@ -62,6 +62,8 @@ add_test(NAME simulation_late_read_repair COMMAND kvsim --seed 8600279 --minutes
 add_test(NAME simulation_lost_floors COMMAND kvsim --seed 70 --minutes 0.5 --backups --shrink 0)
 # A site dies while the ring has a joiner whose token has gone with a rotation of the CA.
 add_test(NAME simulation_refused_joiner COMMAND kvsim --seed 23014 --minutes 0.5 --tls ca --ordered --restores --sites --shrink 0)
+# A restore's write with an unknown outcome has not read an acknowledged value, which stays beside it.
+add_test(NAME simulation_unknown_restore COMMAND kvsim --seed 7200160 --minutes 0.5 --updates --mirrors --backups --indexes --restores --shrink 0)
 foreach(tls IN ITEMS ca pki enable secret)
   add_test(NAME simulation_tls_${tls} COMMAND sh -c "${run_seeds}" $<TARGET_FILE:kvsim> 2 40 safety ${tls})
   set_tests_properties(simulation_tls_${tls} PROPERTIES TIMEOUT 1800 PROCESSORS 2)

@@ -84,6 +84,10 @@ class Sorter {
 
   // ---- writes
 
+  static bool asks_for_read(const ClientPut& put) {
+    return !put.context && (put.read_first || put.is_delete());
+  }
+
   void take_write(OperationIndex index) {
     const Operation& operation = history_.operations()[index];
     const auto& put = std::get<ClientPut>(operation.request.body);
@@ -95,10 +99,13 @@ class Sorter {
     if (!is_ok(operation) || receipt == nullptr) return;
     write.acknowledged = true;
     learn(write, operation.completed, operation.completed_at);
+    // A restore writes even if too few owners have answered its read. Only its receipt tells which it was.
     if (receipt->unconfirmed) {
       write.reads_first = false;
     } else if (operation.is_in_run) {
       write.check_of_run = look_between(operation, operation);
+    } else {
+      write.reads_first = asks_for_read(put);
     }
     take_acknowledgements(write, operation, *receipt);
     take_left(history, write, operation, *receipt);
@@ -118,7 +125,7 @@ class Sorter {
     write.invoked_at = operation.invoked_at;
     if (put.ttl_ms) write.ttl = std::chrono::milliseconds(*put.ttl_ms);
     write.synced = put.durability.value_or(Durability::kSynced) == Durability::kSynced;
-    write.reads_first = !put.context && !operation.is_in_run && (put.read_first || put.is_delete());
+    write.reads_first = asks_for_read(put) && !put.is_of_restore();
     if (put.context) write.context = context(history, *put.context);
     if (!operation.context_source) return;
     const ClientReply& source = history_.operations()[*operation.context_source].reply;
