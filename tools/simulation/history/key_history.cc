@@ -125,7 +125,7 @@ class Sorter {
     write.invoked_at = operation.invoked_at;
     if (put.ttl_ms) write.ttl = std::chrono::milliseconds(*put.ttl_ms);
     write.synced = put.durability.value_or(Durability::kSynced) == Durability::kSynced;
-    write.reads_first = asks_for_read(put) && !put.is_of_restore();
+    write.reads_first = asks_for_read(put) && !operation.is_in_run && !put.is_of_restore();
     if (put.context) write.context = context(history, *put.context);
     if (!operation.context_source) return;
     const ClientReply& source = history_.operations()[*operation.context_source].reply;
