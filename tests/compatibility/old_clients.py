@@ -45,7 +45,28 @@ def old_drivers(release, nodes):
         yield [db.connect(nodes[first:] + nodes[:first]) for first, db in enumerate(drivers)]
 
 
-class Withdrawals(Load):
+class AuditedLoad(Load):
+    """A subclass has write(), audit(), and in `acked` the acknowledged writes of each driver."""
+
+    def turn(self, number, db, turns):
+        try:
+            if turns.random() < 0.3:
+                self.audit(db)
+            else:
+                self.write(number, db)
+        except CallError as error:
+            code = "UNKNOWN_OUTCOME" if error.outcome == "unknown" else "FAILED"
+            self.note_failure(f"a call of {db.client}", Answer(code, message=error.fields["message"]))
+
+    def check_kept(self):
+        """Every driver must have written, and must read all that was acknowledged."""
+        assert all(self.acked), self.acked
+        for db in self.clients:
+            self.audit(db)
+        self.check()
+
+
+class Withdrawals(AuditedLoad):
     """Each driver atomically moves 1 from a shared account to its own, or reads all accounts atomically."""
 
     prefix = "atomic"
@@ -57,17 +78,7 @@ class Withdrawals(Load):
         self.sent = [0] * len(drivers)
         self.acked = [0] * len(drivers)
 
-    def turn(self, number, db, turns):
-        try:
-            if turns.random() < 0.3:
-                self.audit(db)
-            else:
-                self.withdraw(number, db)
-        except CallError as error:
-            code = "UNKNOWN_OUTCOME" if error.outcome == "unknown" else "FAILED"
-            self.note_failure(f"a call of {db.client}", Answer(code, message=error.fields["message"]))
-
-    def withdraw(self, number, db):
+    def write(self, number, db):
         self.sent[number] += 1
         db("atomic", bucket=BUCKET,
            entries=[{"op": "update", "key": key, "operations": [{"op": "increment", "amount": amount}]}
@@ -82,10 +93,3 @@ class Withdrawals(Load):
         shared, *own = (sum(map(int, values_of(entry))) for entry in entries)
         if shared + sum(own) != 0 or not all(low <= got <= high for low, got, high in zip(acked, own, self.sent)):
             self.wrong.append(f"{db.client} read {shared} and {own} after {acked} were acknowledged")
-
-    def check_kept(self):
-        """Every driver must have written, and must read all that was acknowledged."""
-        assert all(self.acked), self.acked
-        for db in self.clients:
-            self.audit(db)
-        self.check()

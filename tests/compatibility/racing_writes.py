@@ -1,6 +1,5 @@
 """A load in which the drivers of old_clients.py race on one hash and one counter, and overwrite large values."""
-from clients import Answer, Load
-from harness import CallError
+from old_clients import AuditedLoad
 
 # From 32 KiB on, today's nodes keep a value in a blob file, and they index the entries of a large hash.
 FIRST_FIELDS = {b"first:%d" % number: b"x" * 40 for number in range(1000)}
@@ -12,7 +11,7 @@ def large_value(number):
     return b"%08d" % number * LARGE_REPEATS
 
 
-class RacingWrites(Load):
+class RacingWrites(AuditedLoad):
     prefix = "racing"
 
     def __init__(self, drivers):
@@ -21,16 +20,6 @@ class RacingWrites(Load):
         self.acked = [set() for _ in drivers]  # the numbers of the turns in which all three writes have succeeded
         operations = [{"op": "hash_set", "field": field, "value": value} for field, value in FIRST_FIELDS.items()]
         drivers[0]("update", key=b"hash", bucket=RACING, operations=operations)
-
-    def turn(self, number, db, turns):
-        try:
-            if turns.random() < 0.3:
-                self.audit(db)
-            else:
-                self.write(number, db)
-        except CallError as error:
-            code = "UNKNOWN_OUTCOME" if error.outcome == "unknown" else "FAILED"
-            self.note_failure(f"a call of {db.client}", Answer(code, message=error.fields["message"]))
 
     def write(self, writer, db):
         self.sent[writer] += 1
@@ -56,10 +45,3 @@ class RacingWrites(Load):
             numbers = [int(value[:8]) for value in values]
             if values != [large_value(number) for number in numbers] or max([0, *numbers]) < max([0, *turns]):
                 self.wrong.append(f"{db.client} read the large values {numbers} after {max([0, *turns])}")
-
-    def check_kept(self):
-        """Every driver must have written, and must read all that was acknowledged."""
-        assert all(self.acked), self.acked
-        for db in self.clients:
-            self.audit(db)
-        self.check()
