@@ -48,6 +48,16 @@ function(ringkv_static_program name)
     LINKER:--dependency-file=${PROJECT_BINARY_DIR}/static/${name}.inputs)
 endfunction()
 
+# kvctl needs only ICU's converters, which are a sixth of its data. The archive's only section is a package for icupkg.
+cmake_path(REPLACE_EXTENSION ICU_DATA_LIBRARY_RELEASE .a OUTPUT_VARIABLE icu_data)
+set(icu_converters ${CMAKE_CURRENT_BINARY_DIR}/libicu_converters.a)
+set(unused_icu_data ${CMAKE_CURRENT_SOURCE_DIR}/unused_icu_data.txt)
+add_custom_command(OUTPUT ${icu_converters} DEPENDS ${icu_data} ${unused_icu_data} VERBATIM
+  COMMAND ${CMAKE_OBJCOPY} --dump-section .rodata=all.dat ${icu_data} ${icu_converters}
+  COMMAND ${ICU_ICUPKG_EXECUTABLE} --auto_toc_prefix --remove ${unused_icu_data} all.dat converters.dat
+  COMMAND ${CMAKE_OBJCOPY} --update-section .rodata=converters.dat ${icu_converters})
+
 ringkv_static_program(kvnode ${RINGKV_JEMALLOC} ARCHIVES ${node_archives})
-ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv -licuuc -licudata)
+ringkv_static_program(kvctl $<TARGET_FILE:ringkv_formats> -lcsv -licuuc ${icu_converters})
+target_sources(kvctl_static PRIVATE ${icu_converters})
 ringkv_static_program(kvbench ${RINGKV_JEMALLOC})
