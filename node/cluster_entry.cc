@@ -108,6 +108,12 @@ std::optional<Result<PeerWelcome>> ClusterEntry::on_hello(const PeerHello& hello
     joiner_->on_greeted(hello.peer_address);
   // The member that admits a joiner checks whether it can be reached.
   if (joiner_ && hello.channel == PeerChannel::kIdentify && (!hello.to || hello.to == identity_.node)) {
+    // A member that is too old would admit this node, and the two could then never talk. Only a node that was
+    // asked knows the joiner's id.
+    if (Status why = check_features({}, hello.name, hello.features); !why.ok() && hello.to && !joined_) {
+      done_(why);
+      return why;
+    }
     return Result<PeerWelcome>(PeerWelcome{.cluster = identity_.cluster,
                                            .node = identity_.node,
                                            .disk = identity_.disk,

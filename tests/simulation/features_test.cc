@@ -12,6 +12,18 @@
 namespace ringkv::simulation {
 namespace {
 
+Features features_of_0_6() {
+  return {"atomic-writes", "bucket-drop",  "bucket-limits", "cluster-secret",  "consistent-buckets",
+          "cuts",          "fingerprints", "indexes",       "ordered-buckets", "retired-boots",
+          "sites",         "tls",          "typed-values",  "vote-batches",    "watch"};
+}
+
+Status too_old(const std::string& name) {
+  return invalid_argument("node " + name +
+                          " runs a release before 0.7.0: upgrade the cluster to 0.7.0 first, or stop all "
+                          "nodes and upgrade them together");
+}
+
 class MixedReleases : public testing::Test {
  protected:
   // n1 to n3 form the ring. n4 is not started.
@@ -139,17 +151,10 @@ TEST_F(MixedReleases, AMemberThatIsDowngradedWhileTheFeatureIsRecordedStopsServi
 
 // The code matters too: a running member of 0.6.0 would stop if it were FORBIDDEN.
 TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
-  const Features of_0_6 = {"atomic-writes",      "bucket-drop",   "bucket-limits", "cluster-secret",
-                           "consistent-buckets", "cuts",          "fingerprints",  "indexes",
-                           "ordered-buckets",    "retired-boots", "sites",         "tls",
-                           "typed-values",       "vote-batches",  "watch"};
-  const std::string advice =
-      " runs a release before 0.7.0: upgrade the cluster to 0.7.0 first, or stop all nodes and upgrade them "
-      "together";
   ring_.node(3).kill();
   ScriptedPeer old(ring_);
   PeerHello hello = ScriptedPeer::hello_as(ring_.node(3), ring_at(1).description());
-  hello.features = of_0_6;
+  hello.features = features_of_0_6();
   const JoinRequest join{.protocol = kProtocolVersion,
                          .format = kFormatVersion,
                          .node = {0x57},
@@ -159,13 +164,30 @@ TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
                          .rack = "d",
                          .peer_address = "scripted:7400",
                          .client_address = "scripted:7401",
-                         .features = of_0_6};
+                         .features = features_of_0_6()};
 
-  EXPECT_EQ(old.greet(ring_.node(1), hello, false), invalid_argument("node n3" + advice));
-  EXPECT_EQ(old.join(ring_.node(1), join, false), invalid_argument("node n4" + advice));
+  EXPECT_EQ(old.greet(ring_.node(1), hello, false), too_old("n3"));
+  EXPECT_EQ(old.join(ring_.node(1), join, false), too_old("n4"));
 
   hello.features.insert(kRunsFeature);
   EXPECT_EQ(old.greet(ring_.node(1), hello, false), Status());
+}
+
+// A member admits a joiner only after it has reached it back.
+TEST_F(MixedReleases, AJoinerKeepsAMemberOfRelease060FromAdmittingIt) {
+  PeerHello hello = ScriptedPeer::hello_as(ring_.node(1), ring_at(1).description());
+  hello.channel = PeerChannel::kIdentify;
+  hello.features = features_of_0_6();
+  for (const uint32_t number : {1, 2, 3}) ring_.node(number).kill();
+  ring_.node(4).start();
+  ring_.pass(std::chrono::seconds(1));
+  ScriptedPeer old(ring_);
+  ASSERT_EQ(old.greet(ring_.node(4), hello, false), Status()) << "a node that was not asked ends no join";
+
+  hello.to = ring_.node(4).identity().node;
+  EXPECT_FALSE(old.greet(ring_.node(4), hello, false).ok());
+
+  EXPECT_EQ(ring_.node(4).start_failure(), too_old("n1"));
 }
 
 TEST_F(MixedReleases, ClientsGetTheRingWithoutItsFeatures) {
