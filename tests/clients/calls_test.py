@@ -279,6 +279,18 @@ class Calls(TestCase):
         with self.assert_error("TOO_LARGE", outcome="failed"):
             db("put", key=key[:24_471], value=b"", bucket=bucket)
 
+    @with_each(HTTP_CLIENTS)
+    def test_the_longest_key_that_a_put_stores_can_be_read_and_deleted(self, db):
+        bucket = f"{db.client}-edge"
+        db("create_bucket", name=bucket, bucket=None)
+        keys = [b"k" * length for length in range(24_300, 24_472)]
+        receipts = db("put_many", items=[{"key": key, "value": b"a"} for key in keys], bucket=bucket)
+        self.assertEqual({receipt.get("error", {}).get("code") for receipt in receipts}, {None, "TOO_LARGE"})
+        longest = max(key for key, receipt in zip(keys, receipts) if not receipt.get("error"))
+        self.assertEqual(db.values(key=longest, bucket=bucket), [b"a"])
+        db("delete", key=longest, bucket=bucket)
+        self.assertEqual(db.values(key=longest, bucket=bucket), [])
+
     @with_each(CLIENTS)
     def test_a_client_uses_long_keys_and_refuses_those_above_the_limit(self, db):
         key = b"long/".ljust(24_000 if db.client in HTTP_CLIENTS else 65_535, b"\xff")
