@@ -5,11 +5,14 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tools/lib/claims.sh
+. tools/lib/measure.sh
+. tools/lib/node.sh
 
 command -v gnuplot >/dev/null || { echo "tools/demo overload needs gnuplot (the package gnuplot-nox)" >&2; exit 2; }
 [ -n "${RINGKV_BIN:-}" ] || tools/build kvnode kvctl kvbench
 bin=${RINGKV_BIN:-$PWD/build/release/bin}
 seconds=${RINGKV_DEMO_SECONDS:-10}
+[[ $seconds =~ ^([2-9]|[1-9][0-9]{1,2})$ ]] || { echo "tools/demo overload: RINGKV_DEMO_SECONDS must be 2 to 999" >&2; exit 2; }
 scratch=$(mktemp -d)
 trap 'tools/cluster destroy --dir "$scratch/ring"; rm -rf "$scratch"' EXIT
 
@@ -20,8 +23,19 @@ start() {
   eval "$(tools/cluster env --dir "$scratch/ring")"
 }
 
-# kvbench exits with an error if requests were refused. Its figures tell that too.
-puts() { "$bin/kvbench" --json --workload put --connections 48 --value-size 1000 --duration "$seconds" "$@" || true; }
+# puts FLAG…: prints kvbench's figures, and adds the CPU time of the nodes and of kvbench for each successful put.
+puts() {
+  local pid nodes bench sampled=$((seconds - 1)) # kvbench must still run at the second reading.
+  "$bin/kvbench" --json --workload put --connections 48 --value-size 1000 --warm-up 1 --duration "$seconds" "$@" >"$scratch/puts" &
+  pid=$!
+  sleep 1
+  nodes=$(cpu_of_cluster "$scratch/ring") bench=$(cpu_of $pid)
+  sleep $sampled
+  nodes=$(($(cpu_of_cluster "$scratch/ring") - nodes)) bench=$(($(cpu_of $pid) - bench))
+  wait $pid || true # It exits with an error if requests were refused. Its figures tell that too.
+  jq --argjson nodes $nodes --argjson bench $bench --argjson sampled $sampled '([.ops_per_s * $sampled, 1] | max) as $puts |
+    .cost = "a put takes \($nodes / $puts | round) µs of CPU time in the nodes and \($bench / $puts | round) µs in kvbench"' "$scratch/puts"
+}
 
 quiet_puts() {
   local end=$((SECONDS + seconds))
@@ -43,15 +57,16 @@ measure() {
     quiet_ms: ($quiet | map(.seconds * 10000 | round / 10) | sort | .[length / 2 | floor])}' "$scratch/flood" >"$scratch/last"
   jq -r '"\(.rate) \(.ops_per_s) \(.quiet_ms)"' "$scratch/last" >>"$scratch/$1"
   jq -r --arg delay "$1" '"   --queue-delay \($delay), \(.rate) puts a second offered: \(.ops_per_s | round) succeed; \(.errors) failed, " +
-    "\(.unknown) unknown; quiet client: \(.quiet_ms) ms, \(.quiet_failed) failed"' "$scratch/last"
+    "\(.unknown) unknown; quiet client: \(.quiet_ms) ms, \(.quiet_failed) failed; \(.cost)"' "$scratch/last"
 }
 
 # shellcheck disable=SC2317 # claim and target call it.
 holds() { jq -e "$1" "$scratch/last" >/dev/null; }
 
 start off
-peak=$(puts --depth 8 | jq '.ops_per_s | round')
-echo "   without admission and with 384 in flight, the nodes serve $peak puts a second"
+puts --depth 8 >"$scratch/peak"
+peak=$(jq '.ops_per_s | round' "$scratch/peak")
+echo "   without admission and with 384 in flight, the nodes serve $peak puts a second; $(jq -r .cost "$scratch/peak")"
 for percent in 50 100 300 1000; do
   measure off $((peak * percent / 100))
   measure 25ms $((peak * percent / 100))

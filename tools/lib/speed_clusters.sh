@@ -49,9 +49,4 @@ fill() {
     { cat "$scratch/said" >&2; return 1; }
 }
 
-# Prints the time in µs that the threads of all nodes have run.
-cpu_microseconds() {
-  local node
-  for node in "$ring"/n[0-9]*; do cat "/proc/$(node_pid "$node")"/task/*/schedstat; done |
-    awk '{ sum += $1 } END { printf "%.0f\n", sum / 1000 }'
-}
+cpu_microseconds() { cpu_of_cluster "$ring"; }
