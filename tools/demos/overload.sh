@@ -32,7 +32,7 @@ puts() {
   nodes=$(cpu_of_cluster "$scratch/ring") bench=$(cpu_of $pid)
   sleep $sampled
   nodes=$(($(cpu_of_cluster "$scratch/ring") - nodes)) bench=$(($(cpu_of $pid) - bench))
-  wait $pid || true # It exits with an error if requests were refused. Its figures tell that too.
+  wait $pid
   jq --argjson nodes $nodes --argjson bench $bench --argjson sampled $sampled '([.ops_per_s * $sampled, 1] | max) as $puts |
     .cost = "a put takes \($nodes / $puts | round) µs of CPU time in the nodes and \($bench / $puts | round) µs in kvbench"' "$scratch/puts"
 }
@@ -49,10 +49,12 @@ quiet_puts() {
 
 # measure QUEUE_DELAY RATE: adds a line to the file of that name, and leaves all figures in `last`.
 measure() {
+  local quiet
   start "$1"
   quiet_puts >"$scratch/quiet" &
+  quiet=$!
   puts --depth 1000 --rate "$2" >"$scratch/flood"
-  wait $!
+  wait $quiet
   jq --slurpfile quiet "$scratch/quiet" '. + {quiet_failed: ($quiet | map(select(.code | startswith("2") | not)) | length),
     quiet_ms: ($quiet | map(.seconds * 10000 | round / 10) | sort | .[length / 2 | floor])}' "$scratch/flood" >"$scratch/last"
   jq -r '"\(.rate) \(.ops_per_s) \(.quiet_ms)"' "$scratch/last" >>"$scratch/$1"
