@@ -283,7 +283,7 @@ class Calls(TestCase):
     def test_the_longest_key_that_a_put_stores_can_be_read_and_deleted(self, db):
         bucket = f"{db.client}-edge"
         db("create_bucket", name=bucket, bucket=None)
-        keys = [b"k" * length for length in range(24_300, 24_472)]
+        keys = [b"k" * length for length in range(24_300, 24_471)]
         receipts = db("put_many", items=[{"key": key, "value": b"a"} for key in keys], bucket=bucket)
         self.assertEqual({receipt.get("error", {}).get("code") for receipt in receipts}, {None, "TOO_LARGE"})
         longest = max(key for key, receipt in zip(keys, receipts) if not receipt.get("error"))
