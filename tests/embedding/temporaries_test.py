@@ -1,4 +1,5 @@
 """A C++20 program may pass temporary options and lambdas to a call that it awaits."""
+import re
 import unittest
 
 from processes import BIN, ROOT
@@ -35,7 +36,10 @@ class Temporaries(InScratchFolder):
     def test_each_form_works(self):
         (self.scratch / "main.cc").write_text(PROGRAM)
         library = BIN.parent / "lib"
-        output_of("c++", "-std=c++20", f"-I{ROOT}/include", "main.cc", f"-L{library}", "-lringkv",
+        # A program must have the sanitizers of its library.
+        sanitizers = re.findall(r"^RINGKV_SANITIZE:\w+=(.+)", (BIN.parent / "CMakeCache.txt").read_text(), re.MULTILINE)
+        flags = [f"-fsanitize={names}" for names in sanitizers]
+        output_of("c++", "-std=c++20", *flags, f"-I{ROOT}/include", "main.cc", f"-L{library}", "-lringkv",
                   f"-Wl,-rpath,{library}", cwd=self.scratch)
         self.assertEqual(output_of(self.scratch / "a.out"), "true true true true ")
 
