@@ -78,7 +78,7 @@ void ClientLink::on_abandoned() {
 ClientLink::Quiet ClientLink::listen(Time now) {
   if (!quiet_since_ && !waits.empty() && now >= heard_at_ + kAskWaitingAfter) quiet_since_ = now - kAskAfter;
   if (!serving() || !quiet_since_) return Quiet::kNo;
-  const Duration quiet = now - *quiet_since_;
+  const Duration quiet = quiet_for(now);
   const Duration round_trip = rounded_round_trip(fastest_answer_.value_or(Duration::zero()));
   if (quiet >= kGoneAfter + 3 * round_trip) return Quiet::kGone;
   if (asked_at_ && now - *asked_at_ >= kAnswersWithin + 3 * round_trip) silent_ = true;

@@ -79,6 +79,7 @@ class ClientLink {
   void expect_answer(Time now);
   // kToBeAsked once for each quiet; the others as long as they hold.
   Quiet listen(Time now);
+  Duration quiet_for(Time now) const { return now - quiet_since_.value_or(now); }
 
   // Numbers of requests that wait for this connection: for room, or to be dialed again.
   std::set<uint64_t> queue;

@@ -363,6 +363,17 @@ void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
   on_failed(link);
 }
 
+bool ClientRequests::Request::is_patient(Time now) const {
+  return at == At::kOnWire && std::ranges::contains(left_in_silence, sent_to) &&
+         link->quiet_for(now) < 2 * longest_silence;
+}
+
+void ClientRequests::Request::leave_silence(Time now) {
+  if (at != At::kOnWire) return;
+  if (!std::ranges::contains(left_in_silence, sent_to)) left_in_silence.push_back(sent_to);
+  longest_silence = std::max(longest_silence, link->quiet_for(now));
+}
+
 void ClientRequests::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
   if (quiet == ClientLink::Quiet::kToBeAsked) {
     // Any answer will do, and it finds nobody. A token may lack the right
@@ -372,13 +383,24 @@ void ClientRequests::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
     (void)codec_.encode(probe, ++last_number_, 0, link.output());
   }
   if (quiet == ClientLink::Quiet::kSilent) move_reads_off(link);
+  if (quiet == ClientLink::Quiet::kGone) {
+    for (const Number number : numbers_at(link)) requests_.at(number).leave_silence(clock_.now());
+  }
+}
+
+bool ClientRequests::is_patient_with(const ClientLink& link, Time now) const {
+  return std::ranges::any_of(numbers_at(link),
+                             [&](Number number) { return requests_.at(number).is_patient(now); });
 }
 
 void ClientRequests::move_reads_off(ClientLink& link) {
+  const Time now = clock_.now();
   for (const Number number : numbers_at(link)) {
     Request& request = requests_.at(number);
     if (request.at == At::kOnWire && !is_read(request.request)) continue;
-    if (other_link_for(request, clock_.now()) != nullptr) make_ready(renumber(number));
+    if (request.is_patient(now) || other_link_for(request, now) == nullptr) continue;
+    request.leave_silence(now);
+    make_ready(renumber(number));
   }
 }
 

@@ -13,6 +13,9 @@
 // Everything else is final. While the nodes refuse this client's login, requests fail without waiting for
 // their deadlines.
 //
+// A costly request can itself make a node silent. So when it comes back to a node that it has left, it waits
+// twice as long as before. It would otherwise be repeated until its deadline.
+//
 // A get that waits at a node which stalls is asked of another owner too, once (Dean and Barroso, "The tail at
 // scale", 2013: hedged requests). A quorum read takes that owner's answer only if it is confirmed.
 //
@@ -66,6 +69,8 @@ class ClientRequests {
   void on_failed(ClientLink& link);  // it wasn't serving yet
   void on_lost(ClientLink& link, const std::string& why);
   void on_quiet(ClientLink& link, ClientLink::Quiet quiet);
+  // Whether a request needs the silent connection to stay open.
+  bool is_patient_with(const ClientLink& link, Time now) const;
 
   // STALE_EPOCH was answered: some wait until the routes have been fetched anew, or couldn't be.
   bool await_routes() const { return !stale_.empty(); }
@@ -117,6 +122,8 @@ class ClientRequests {
     uint32_t refusals = 0;     // answers that said "nothing was written"
     uint32_t passed_over = 0;  // those of them that another owner may not give
     Status refusal;            // the last of them
+    std::vector<Boot> left_in_silence;
+    Duration longest_silence{};  // after which it has left a node
     std::string earlier_values;
     std::optional<std::string> offered;  // see SeenContexts::offer; nothing until it is first encoded
 
@@ -125,6 +132,8 @@ class ClientRequests {
     const WriteTraits& write_traits() const { return std::get<ClientPut>(request.body).traits(); }
     bool needs_first_owner() const { return is_put() && write_traits().stamped_by == StampedBy::kFirstOwner; }
     bool is_ordered() const { return is_put() && write_traits().is_ordered; }  // by write_order_
+    bool is_patient(Time now) const;
+    void leave_silence(Time now);
   };
 
   Status check(const ClientRequest& request) const;

@@ -111,5 +111,26 @@ TEST_F(ClientTranscript, AGivenNodeThatHasGoneSilentIsGivenUpForTheNext) {
   EXPECT_EQ(code(get), StatusCode::kNotFound);
 }
 
+TEST_F(ClientTranscript, ARequestThatSilencesTheOnlyNodeKeepsEachConnectionTwiceAsLong) {
+  make({.nodes = {"n1:1"}, .route = false});
+  pool->connect([](const Status&) {});
+  welcome();
+  const size_t get = submit_get("k", seconds(30));
+  for (const seconds silence : {seconds(2), seconds(4)}) {
+    const ConnectionId silent = connection();
+    pass(silence - milliseconds(10));
+    ASSERT_TRUE(transport.open.contains(silent));
+    pass(milliseconds(10));
+    ASSERT_FALSE(transport.open.contains(silent));
+    while (connection() == silent) pass(milliseconds(10));
+    welcome();
+  }
+  const Sent third = sent_one();
+  pass(seconds(7));
+  answer(third.number, not_found(""));
+  ASSERT_TRUE(replies[get].has_value());
+  EXPECT_EQ(code(get), StatusCode::kNotFound);
+}
+
 }  // namespace
 }  // namespace ringkv

@@ -425,6 +425,42 @@ TEST_F(ClientRingTranscript, AReadFindsTheNodeThatIsLeft) {
   EXPECT_TRUE(replies[get]->status.ok());
 }
 
+// A get has left n2 and then n3 in silence. n2 has finished it meanwhile, and is asked again.
+class CostlyGet : public ClientRingTranscript {
+ protected:
+  CostlyGet() {
+    know_all();
+    get = submit_get(key_of(2));
+    const Sent first = sent_one_to(2);
+    pass(milliseconds(500));
+    const Sent second = sent_one_to(3);
+    pass(milliseconds(300));
+    answer_from(2, first.number, {}, GetResult{});
+    pass(milliseconds(200));
+    repeated = sent_one_to(2).number;
+    pass(milliseconds(300));
+    answer_from(3, second.number, {}, GetResult{});
+  }
+
+  size_t get = 0;
+  uint64_t repeated = 0;
+};
+
+TEST_F(CostlyGet, StaysLongEnoughForItsAnswerTheSecondTime) {
+  pass(milliseconds(500));
+  EXPECT_TRUE(sent_to(3).empty());
+  answer_from(2, repeated, {}, GetResult{.values = {"v"}});
+  ASSERT_TRUE(replies[get].has_value());
+  EXPECT_EQ(std::get<GetResult>(replies[get]->body).values.at(0), "v");
+}
+
+TEST_F(CostlyGet, LeavesAfterTwiceTheEarlierSilence) {
+  pass(milliseconds(690));
+  EXPECT_TRUE(sent_to(3).empty());
+  pass(milliseconds(10));
+  EXPECT_EQ(sent_to(3).size(), 1U);
+}
+
 // n2 and n3 use to answer in a millisecond; n2 has just been sent a get.
 class StalledOwner : public ClientRingTranscript {
  protected:
