@@ -4,9 +4,11 @@ include(GoogleTest)
 # With a sanitizer, those take over an hour on two cores, and the storage suite alone takes over ten minutes.
 if(RINGKV_SANITIZE)
   set(low_priority_timeout 9000)
+  set(seeds_timeout 9000)
   set(program_timeout 1800)
 else()
   set(low_priority_timeout 3000)
+  set(seeds_timeout 1800)
   set(program_timeout 600)
 endif()
 
