@@ -4,7 +4,7 @@ import itertools
 import json
 import unittest
 
-from processes import DONE, WRONG_USE, Node
+from processes import DONE, WAIT_S, WRONG_USE, Node
 
 
 def b64(data):
@@ -27,9 +27,9 @@ class FileCase(unittest.TestCase):
         self.bucket = f"b{next(self.bucket_numbers)}"
         self.assertEqual(self.node.kvctl("bucket", "create", self.bucket, *settings).returncode, DONE)
 
-    def kvctl(self, *words, code=DONE, stdin=b""):
+    def kvctl(self, *words, code=DONE, stdin=b"", timeout=WAIT_S):
         """Returns standard output, and keeps standard error in `said`."""
-        answer = self.node.kvctl("--bucket", self.bucket, *words, stdin=stdin)
+        answer = self.node.kvctl("--bucket", self.bucket, *words, stdin=stdin, timeout=timeout)
         self.said = answer.stderr.decode()
         self.assertEqual(answer.returncode, code, self.said)
         return answer.stdout

@@ -5,7 +5,7 @@ import time
 import unittest
 
 from file_cases import FileCase, b64, json_lines
-from processes import NOT_FOUND, WRONG_USE
+from processes import NOT_FOUND, WAIT_S, WRONG_USE
 
 PAIRS = {"fruit:1": "pear", "größe": "½ \"l\"\n\\", "empty": "", "bytes": b"\xfb\xef\xfe\xff"}
 ENCODED = [{"key_b64": b64(key), "value_b64": b64(value)} for key, value in PAIRS.items()]
@@ -159,7 +159,7 @@ class OtherFields(FileCase):
         self.kvctl("put", "kept", "v")
         rows = "".join(f'{{"key":"{number}","value":""}}\n' for number in range(610_000))
         expired = json_lines(*({"key": key, "value": "", "expires_at_ms": 5} for key in ("kept", "0")))
-        self.kvctl("--timeout", "60s", "load", self.write("many.jsonl", rows + expired))
+        self.kvctl("--timeout", "60s", "load", self.write("many.jsonl", rows + expired), timeout=5 * WAIT_S)
         self.assert_said("too many keys to tell for 1 expired row")
         self.assertEqual(self.node.kvctl("--bucket", self.bucket, "get", "kept").stdout.strip(), b"v")
         self.assertEqual(self.node.kvctl("--bucket", self.bucket, "get", "0").returncode, NOT_FOUND)

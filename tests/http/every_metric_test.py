@@ -13,8 +13,8 @@ import time
 import unittest
 
 from metrics_test import is_listening
-from processes import (DONE, ROOT, ROUNDS_OFF, Cluster, Node, change, free_ports, heal, kvctl, load, wait_converged,
-                       wait_joined, wait_until)
+from processes import (DONE, ROOT, ROUNDS_OFF, WAIT_S, Cluster, Node, change, free_ports, heal, kvctl, load,
+                       wait_converged, wait_joined, wait_until)
 from prometheus import Scrape, samples_of
 from sick_node_test import with_hanging_disk
 from slow_volume_test import on_volume, write_new_keys
@@ -79,7 +79,7 @@ class EveryMetric(unittest.TestCase):
         self.unmoved.difference_update(moved)
         return moved
 
-    def see(self, nodes, *names, meanwhile=lambda: None):
+    def see(self, nodes, *names, meanwhile=lambda: None, seconds=WAIT_S):
         """Waits until each metric has moved on one of the nodes."""
         waiting = {f"ringkv_{name}" for name in names}
 
@@ -89,7 +89,7 @@ class EveryMetric(unittest.TestCase):
                 waiting.difference_update(self.look(Scrape(node).samples))
             return not waiting
 
-        wait_until(have_moved, f"{names} to move")
+        wait_until(have_moved, f"{names} to move", seconds)
 
     def redis_commands(self):
         with Node("--resp-cross-key", http=True, resp=True) as node, connect_to(node.resp_address) as connection:
@@ -110,7 +110,8 @@ class EveryMetric(unittest.TestCase):
         volume = on_volume(node)
         with node:
             volume.set(read_us=1_000_000)
-            self.see([node], "compaction_backlog_ratio", meanwhile=lambda: write_new_keys(node))
+            # A backlog needs many memtables, and a sanitizer's build takes seconds for each.
+            self.see([node], "compaction_backlog_ratio", meanwhile=lambda: write_new_keys(node), seconds=5 * WAIT_S)
             volume.set(read_us=0)
 
     def members_that_fail(self):
