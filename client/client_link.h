@@ -3,8 +3,9 @@
 //
 // A node that has requests of ours and sends nothing is asked something small. When it says nothing to that
 // either it is silent, whatever TCP believes: nothing new is sent to it until it is heard again, and after a
-// longer while the connection is given up. A node that is only slow with one request answers the small
-// question; one that can't see the question behind a large request says that it is still reading.
+// longer while the connection is given up. A node that waits for others on behalf of a request answers the
+// small question; one that can't see the question behind a large request says that it is still reading. A
+// node that computes says nothing, so a request may keep a silent connection open (client_patience.h).
 //
 // A far node gets more time for each of these steps. Its round trip is the fastest answer on this connection.
 #pragma once

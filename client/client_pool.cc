@@ -209,10 +209,11 @@ void ClientPool::watch(Time now) {
     if (held_up) link->on_heard(now);
     ClientLink::Quiet quiet = link->listen(now);
     if (quiet == ClientLink::Quiet::kNo) continue;
-    if (quiet == ClientLink::Quiet::kGone && requests_.is_patient_with(*link, now))
+    if (quiet == ClientLink::Quiet::kGone &&
+        (requests_.is_patient_with(*link, now) || waits_.is_patient_with(*link, now)))
       quiet = ClientLink::Quiet::kSilent;
     requests_.on_quiet(*link, quiet);
-    if (quiet == ClientLink::Quiet::kSilent) waits_.on_silent(*link);
+    waits_.on_quiet(*link, quiet);
     if (quiet != ClientLink::Quiet::kGone) continue;
     link->close();
     on_lost(*link, true, cat(link->node().address(), " has stopped responding"));

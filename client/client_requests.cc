@@ -363,17 +363,6 @@ void ClientRequests::on_refusal(ClientLink& link, const Frame& frame) {
   on_failed(link);
 }
 
-bool ClientRequests::Request::is_patient(Time now) const {
-  return at == At::kOnWire && std::ranges::contains(left_in_silence, sent_to) &&
-         link->quiet_for(now) < 2 * longest_silence;
-}
-
-void ClientRequests::Request::leave_silence(Time now) {
-  if (at != At::kOnWire) return;
-  if (!std::ranges::contains(left_in_silence, sent_to)) left_in_silence.push_back(sent_to);
-  longest_silence = std::max(longest_silence, link->quiet_for(now));
-}
-
 void ClientRequests::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
   if (quiet == ClientLink::Quiet::kToBeAsked) {
     // Any answer will do, and it finds nobody. A token may lack the right

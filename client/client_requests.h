@@ -6,15 +6,13 @@
 //   first, so that they are applied at most once: over the same connection when it comes back at once, since
 //   that boot alone knows what became of them, otherwise anywhere. A node's answer under that very boot
 //   speaks for the operation; any other failure leaves the outcome unknown.
-// - Off a silent node, as soon as another can be asked: reads, and writes that never left.
+// - Off a silent node, as soon as another can be asked: reads, and writes that never left. A read that has
+//   left this node in silence before stays longer (client_patience.h).
 // - After an answer that says that nothing was written, as a new operation: OVERLOADED with growing pauses,
 //   UNAVAILABLE a few times, STALE_EPOCH once the routes were fetched anew; each time with another owner
 //   first.
 // Everything else is final. While the nodes refuse this client's login, requests fail without waiting for
 // their deadlines.
-//
-// A costly request can itself make a node silent. So when it comes back to a node that it has left, it waits
-// twice as long as before. It would otherwise be repeated until its deadline.
 //
 // A get that waits at a node which stalls is asked of another owner too, once (Dean and Barroso, "The tail at
 // scale", 2013: hedged requests). A quorum read takes that owner's answer only if it is confirmed.
@@ -40,6 +38,7 @@
 #include "client/api/calls/key_order.h"
 #include "client/api/calls/operation_ids.h"
 #include "client/api/calls/seen_contexts.h"
+#include "client/client_patience.h"
 #include "client/client_router.h"
 #include "wire/client/wire_codec.h"
 
@@ -122,8 +121,7 @@ class ClientRequests {
     uint32_t refusals = 0;     // answers that said "nothing was written"
     uint32_t passed_over = 0;  // those of them that another owner may not give
     Status refusal;            // the last of them
-    std::vector<Boot> left_in_silence;
-    Duration longest_silence{};  // after which it has left a node
+    ClientPatience patience;
     std::string earlier_values;
     std::optional<std::string> offered;  // see SeenContexts::offer; nothing until it is first encoded
 
@@ -132,8 +130,10 @@ class ClientRequests {
     const WriteTraits& write_traits() const { return std::get<ClientPut>(request.body).traits(); }
     bool needs_first_owner() const { return is_put() && write_traits().stamped_by == StampedBy::kFirstOwner; }
     bool is_ordered() const { return is_put() && write_traits().is_ordered; }  // by write_order_
-    bool is_patient(Time now) const;
-    void leave_silence(Time now);
+    bool is_patient(Time now) const { return at == At::kOnWire && patience.lasts(*link, now); }
+    void leave_silence(Time now) {
+      if (at == At::kOnWire) patience.leave(*link, now);
+    }
   };
 
   Status check(const ClientRequest& request) const;

@@ -167,13 +167,28 @@ void ClientWaits::on_lost(ClientLink& link, const std::string& why) {
   }
 }
 
-void ClientWaits::on_silent(ClientLink& link) {
-  while (!link.waits.empty()) {
-    const Number number = by_frame_.at(*link.waits.begin());
+void ClientWaits::on_quiet(ClientLink& link, ClientLink::Quiet quiet) {
+  if (quiet == ClientLink::Quiet::kSilent) move_off(link);
+  if (quiet == ClientLink::Quiet::kGone) {
+    for (const uint64_t frame : link.waits) waits_.at(by_frame_.at(frame)).patience.leave(link, clock_.now());
+  }
+}
+
+bool ClientWaits::is_patient_with(const ClientLink& link, Time now) const {
+  return std::ranges::any_of(
+      link.waits, [&](uint64_t frame) { return waits_.at(by_frame_.at(frame)).patience.lasts(link, now); });
+}
+
+// It stops at the first wait that stays, so a tick doesn't walk all waits.
+void ClientWaits::move_off(ClientLink& silent) {
+  const Time now = clock_.now();
+  while (!silent.waits.empty()) {
+    const Number number = by_frame_.at(*silent.waits.begin());
     Wait& wait = waits_.at(number);
-    if (choose_for(wait).link == nullptr) return;
+    if (wait.patience.lasts(silent, now) || choose_for(wait).link == nullptr) return;
+    wait.patience.leave(silent, now);
     cancel_at_node(wait);
-    send_later(number, wait, clock_.now());
+    send_later(number, wait, now);
   }
 }
 

@@ -20,6 +20,7 @@
 #include "base/requests/client_message.h"
 #include "base/time.h"
 #include "client/api/calls/seen_contexts.h"
+#include "client/client_patience.h"
 #include "client/client_router.h"
 #include "wire/client/wire_codec.h"
 
@@ -46,7 +47,9 @@ class ClientWaits {
   // If this returns an error, the connection can't be used any more.
   Status on_frame(ClientLink& link, const Frame& frame);
   void on_lost(ClientLink& link, const std::string& why);
-  void on_silent(ClientLink& link);
+  void on_quiet(ClientLink& link, ClientLink::Quiet quiet);
+  // Whether a wait needs the silent connection to stay open.
+  bool is_patient_with(const ClientLink& link, Time now) const;
 
   // Sends the waits that are due, as far as nodes serve.
   void send_due();
@@ -69,6 +72,7 @@ class ClientWaits {
     uint32_t refusals = 0;       // in quick succession
     Time refused_since = {};     // the first of those
     Status failure = {};         // the last reason for sending it again
+    ClientPatience patience = {};
     std::string earlier_values = {};
     bool is_known_local = false;   // Another site has refused it.
     bool awaits_own_site = false;  // At the last try, only other sites served.
@@ -80,6 +84,7 @@ class ClientWaits {
   void send_later(Number number, Wait& wait, Time at);
   void withdraw(Number number, Wait& wait);
   void cancel_at_node(const Wait& wait);
+  void move_off(ClientLink& silent);
   void settle(Number number, ClientReply&& reply);
   bool retry_refused(Number number, Wait& wait, const Status& refusal);
   Status timed_out(const Wait& wait) const;
