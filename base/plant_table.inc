@@ -507,6 +507,10 @@ RINGKV_PLANT(kAdmitEverything, "admit-everything", "a node starts every request 
              "simulation:Flood.LeavesAQuietClientAlone")
 RINGKV_PLANT(kAdmitIgnoresBacklog, "admit-ignores-backlog", "writes aren't paced while compaction is behind",
              "simulation:BusyVolumes.SlowTheWritersAndLetGetsAndLocksPass")
+RINGKV_PLANT(kAnnounceBacklogLate, "announce-backlog-late", "a backlog of compaction is spread by gossip alone",
+             "simulation:BusyVolumes.SlowTheWritersOfAllNodesAtOnce")
+RINGKV_PLANT(kPaceOnlyNewWrites, "pace-only-new-writes", "writes that wait already pass a new pace",
+             "simulation:BusyVolumes.SlowTheWritesThatAlreadyWait")
 RINGKV_PLANT(kKeepBusiestNode, "keep-busiest-node", "a node whose compaction alone is far behind stays in use",
              "simulation:BusyVolumes.OneIsPassedOverUntilItHasCaughtUp")
 RINGKV_PLANT(kBusyDiskHangs, "busy-disk-hangs", "a wait for compaction counts as a hanging disk",

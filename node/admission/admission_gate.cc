@@ -216,6 +216,31 @@ void AdmissionGate::submit(const RequestTicket& ticket, const Caller& caller, Cl
   advance();
 }
 
+std::vector<AdmissionGate::Number> AdmissionGate::waiting_oldest_first() const {
+  std::vector<Number> numbers;
+  for (const auto& [number, tracked] : requests_) {
+    if (tracked.waiting != nullptr) numbers.push_back(number);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+// A new pace also applies to the writes that already wait, because they can amount to several memtables.
+void AdmissionGate::set_backlog(uint32_t percent, uint64_t memtable_bytes, Time now) {
+  const bool was_on = pace_.is_on();
+  pace_.set(percent, memtable_bytes, now);
+  pace_of_leases_.set(percent, memtable_bytes, now);
+  if (was_on || !pace_.is_on() || planted(Plant::kPaceOnlyNewWrites)) return;
+  for (const Number number : waiting_oldest_first()) {
+    const Tracked& tracked = requests_.at(number);
+    Waiting& waiting = *tracked.waiting;
+    if (waiting.is_paced || !must_wait_for_pace(waiting.request, tracked, now)) continue;
+    waiting.is_paced = true;
+    queue_.remove(waiting.entry);
+    paced_.add(waiting.entry);
+  }
+}
+
 // Locks must not be lost to the pace. A write that doesn't wait is charged at once.
 bool AdmissionGate::must_wait_for_pace(const ClientRequest& request, const Tracked& tracked, Time now) {
   const auto* put = std::get_if<ClientPut>(&request.body);
@@ -320,13 +345,8 @@ bool AdmissionGate::drop_if_abandoned(Tracked& tracked, Time now) {
 // Frees the memory and the connections of such writes before their turn comes. The oldest go first, because
 // their wait decides for the later writes of their connection.
 void AdmissionGate::drop_abandoned(Time now) {
-  std::vector<Number> numbers;
-  for (const auto& [number, tracked] : requests_) {
-    if (tracked.waiting != nullptr) numbers.push_back(number);
-  }
-  std::sort(numbers.begin(), numbers.end());
   const bool was_advancing = std::exchange(is_advancing_, true);
-  for (const Number number : numbers) {
+  for (const Number number : waiting_oldest_first()) {
     const auto found = requests_.find(number);
     if (found != requests_.end() && found->second.waiting != nullptr) drop_if_abandoned(found->second, now);
   }

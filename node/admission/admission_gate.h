@@ -69,10 +69,7 @@ class AdmissionGate final : public AdmissionPlaces {
   Status check_still_wanted(const RequestTicket& ticket, Time now) override;
 
   void on_synced_commit(Duration took);
-  void set_backlog(uint32_t percent, uint64_t memtable_bytes, Time now) {
-    pace_.set(percent, memtable_bytes, now);
-    pace_of_leases_.set(percent, memtable_bytes, now);
-  }
+  void set_backlog(uint32_t percent, uint64_t memtable_bytes, Time now);
   void on_tick(Time now);
   // Refuses the waiting requests, and forgets the running ones.
   void fail_all(const Status& why);
@@ -117,6 +114,7 @@ class AdmissionGate final : public AdmissionPlaces {
   bool has_free_place(Time now) { return unused_places(now) > 0; }
   void count_as_running(Tracked& tracked);
   std::unique_ptr<Waiting> end_wait(Tracked& tracked, Time now);
+  std::vector<Number> waiting_oldest_first() const;
   bool must_wait_for_pace(const ClientRequest& request, const Tracked& tracked, Time now);
   void end_pacing(Tracked& tracked);
   std::optional<Number> take_turn(Time now);

@@ -51,7 +51,7 @@ class DataPlane {
   virtual void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) = 0;
   // Called once a second with what the operator and the other members say about the pace of transfers.
   virtual void pace_transfers(TransferPace::Second second) = 0;
-  // Called once a second with the result of backlog_of_cluster().
+  // Takes the result of backlog_of_cluster(), at least once a second.
   virtual void set_cluster_backlog(uint32_t percent) = 0;
   // Holds the tasks that can wait until this time of the cluster.
   virtual void pause_tasks(WallMicros until) = 0;
@@ -64,6 +64,7 @@ class DataPlane {
   // Returns this node's gossip state with only the figures about its data filled in.
   virtual PeerState summary() const = 0;
   virtual Fitness disk_fitness() const = 0;
+  virtual uint32_t own_backlog() const = 0;  // of compaction, in percent
   // Returns whether a request that was forwarded to the node is still unanswered.
   virtual bool has_forwarded_to(NodeId node) const = 0;
   virtual const BootRetirement& retirement() const = 0;

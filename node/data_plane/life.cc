@@ -622,7 +622,7 @@ void Life::pace_transfers(TransferPace::Second second) {
 // One slow volume must not set the pace of the whole cluster, so its node asks to be passed over.
 void Life::set_cluster_backlog(uint32_t percent) {
   cluster_backlog_percent_ = percent;
-  const uint32_t own = engine_->load().backlog_percent;
+  const uint32_t own = own_backlog();
   if (own >= kBacklogToBeLeftBehind && own >= percent + kBacklogAheadOfOthers) is_left_behind_ = true;
   if (own < kNotableBacklogPercent || planted(Plant::kKeepBusiestNode)) is_left_behind_ = false;
 }
@@ -656,8 +656,7 @@ PeerState Life::summary() const {
           .retired_head = retirement().stored_head().digest,
           .closed_retired_head = retirement().has_closed_head(),
           .synced_batch = committer_.synced_write_batch(),
-          .is_idle = idleness_.is_node_idle(environment_.clock.now()),
-          .backlog_percent = engine_->load().backlog_percent};
+          .is_idle = idleness_.is_node_idle(environment_.clock.now())};
 }
 
 Fitness Life::disk_fitness() const {

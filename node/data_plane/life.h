@@ -166,6 +166,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void lose_all() override;
   PeerState summary() const override;
   Fitness disk_fitness() const override;
+  uint32_t own_backlog() const override { return engine_->load().backlog_percent; }
   bool has_forwarded_to(NodeId node) const override { return coordinator_.has_forwarded_to(node); }
   const BootRetirement& retirement() const override { return convergence_.retirement(); }
   bool awaits_new_epoch() const override { return convergence_.awaits_new_epoch(); }

@@ -177,7 +177,10 @@ PeerState ClusterMember::own_state() const {
   state.backups = backups_;
   // Only announce_fitness() changes these.
   state.fitness = gossip_ == nullptr ? Fitness::kStarting : gossip_->own().fitness;
-  if (gossip_ != nullptr) state.released_boots = gossip_->own().released_boots;
+  if (gossip_ != nullptr) {
+    state.released_boots = gossip_->own().released_boots;
+    state.backlog_percent = gossip_->own().backlog_percent;
+  }
   return state;
 }
 
@@ -422,7 +425,7 @@ Time ClusterMember::tick_due_at() const {
 bool ClusterMember::is_busy() const {
   return !behind_.empty() || register_.proposing() || !changer_.idle() || !roll_call_.idle() ||
          !spread_.idle() || !traffic_.gate().is_idle() || !vote_gate_.is_idle() || !newcomers_.is_idle() ||
-         gossip_->own().fitness != fitness_.present() || gossip_->own().epoch != epoch_on_disk_ ||
+         fitness_.has_news(gossip_->own()) || gossip_->own().epoch != epoch_on_disk_ ||
          ring().description().change;
 }
 
@@ -458,7 +461,7 @@ void ClusterMember::learn_from_states() {
     const PeerState* state = gossip_->find(node);
     if (state == nullptr || node == settings_.self.node) continue;
     sync_progress_.on_heard(node, {state->boot, state->synced_batch});
-    if (state->fitness != Fitness::kFit) is_view_calm_ = false;
+    if (state->fitness != Fitness::kFit || state->backlog_percent > 0) is_view_calm_ = false;
     if (!state->peer_address.empty() && !greetings_.book().is_over(node, state->boot))
       links_.set_address(node, state->peer_address);
   }
@@ -564,8 +567,6 @@ void ClusterMember::pace_transfers() {
   second.limit = transfer_limit_.value();
   data_plane_.pause_tasks(tasks_paused_until_.value());
   data_plane_.pace_transfers(second);
-  data_plane_.set_cluster_backlog(
-      backlog_of_cluster(*gossip_, others_, fewest_copies_in_a_scope(ring()), view_));
 }
 
 // In between the life goes on by monotonic time, so that nothing is judged by a clock that has just jumped.
@@ -630,7 +631,9 @@ void ClusterMember::update_view() {
   view.round_trips = detector_->round_trips();
   view.running_boots = running_boots();
   assume_other_sites_are_far(view);
-  add_fitness(*gossip_, others_, fewest_copies_in_a_scope(ring()), view);
+  const size_t copies = fewest_copies_in_a_scope(ring());
+  add_fitness(*gossip_, others_, copies, view);
+  data_plane_.set_cluster_backlog(backlog_of_cluster(*gossip_, others_, copies, view));
   is_view_calm_ = view.unreachable.empty() && view.unfit.empty() && detector_->is_calm();
   if (view == view_) return;
   std::erase_if(down_since_, [&view](const auto& entry) { return view.is_reachable(entry.first); });

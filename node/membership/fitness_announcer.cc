@@ -14,6 +14,10 @@ Fitness FitnessAnnouncer::present() const {
   return data_plane_.disk_fitness();
 }
 
+bool FitnessAnnouncer::has_news(const PeerState& announced) const {
+  return announced.fitness != present() || announced.backlog_percent != data_plane_.own_backlog();
+}
+
 // Gossip would take seconds, so a change is sent straight to the members that it concerns.
 bool FitnessAnnouncer::announce(StateGossip& states, const std::vector<NodeId>& others,
                                 const ClusterView& view) {
@@ -21,16 +25,17 @@ bool FitnessAnnouncer::announce(StateGossip& states, const std::vector<NodeId>& 
   const Fitness before = states.own().fitness;
   std::vector<Boot> released =
       released_boots(states, view, [this](NodeId node) { return data_plane_.has_forwarded_to(node); });
-  if (fitness == before && released == states.own().released_boots) return false;
+  if (!has_news(states.own()) && released == states.own().released_boots) return false;
+  const uint32_t backlog = data_plane_.own_backlog();
+  const bool falls_behind = backlog > states.own().backlog_percent && !planted(Plant::kAnnounceBacklogLate);
   PeerState own = states.own();
   own.fitness = fitness;
   own.released_boots = std::move(released);
-  const PeerState summary = data_plane_.summary();
-  own.synced_batch = summary.synced_batch;
-  own.backlog_percent = summary.backlog_percent;
+  own.synced_batch = data_plane_.summary().synced_batch;
+  own.backlog_percent = backlog;
   states.set_own(std::move(own));
   for (const NodeId node : others) {
-    if (view.is_reachable(node) && (fitness != before || !view.is_fit(node)))
+    if (view.is_reachable(node) && (fitness != before || falls_behind || !view.is_fit(node)))
       traffic_.send(node, StateDeltas{{states.own()}, {}});
   }
   log_change(before, states.own());

@@ -1,5 +1,5 @@
-// Tells the members when this node has started, when it stops and when its disk stalls. It also confirms the
-// stops of other members (docs/internals/sick-nodes.md).
+// Tells the members when this node has started, when it stops, when its disk stalls and how far its
+// compaction is behind. It also confirms the stops of other members (docs/internals/sick-nodes.md).
 //
 // All calls happen on the loop thread.
 #pragma once
@@ -19,11 +19,12 @@ class FitnessAnnouncer {
       : data_plane_(data_plane), greetings_(greetings), traffic_(traffic), log_(log) {}
 
   void on_stopping() { is_stopping_ = true; }
-  Fitness present() const;
+  bool has_news(const PeerState& announced) const;
   // Brings this node's own state up to date. Returns whether the state has changed.
   bool announce(StateGossip& states, const std::vector<NodeId>& others, const ClusterView& view);
 
  private:
+  Fitness present() const;
   void log_change(Fitness before, const PeerState& now);
 
   const DataPlane& data_plane_;

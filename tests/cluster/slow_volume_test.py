@@ -119,21 +119,25 @@ class Backlog(unittest.TestCase):
     def test_health_names_compaction_and_writes_are_refused_while_gets_go_on(self):
         node = Node(*FLAGS)
         volume = on_volume(node)
-        with node:
-            volume.set(read_us=1_000_000)  # No compaction ends.
-            wait_until(lambda: write_new_keys(node) or node.json("stats")["disk.compaction_backlog"] >= 0.2,
-                       "a backlog", 300)
-            wait_until(lambda: b"n1 is behind with compaction" in node.kvctl("health").stdout, "the warning")
 
-            self.assertEqual(node.kvctl("put", "small", "v").returncode, DONE)
+        def flood_is_slowed():
             flood = bench(node, "--workload", "append", "--no-load", "--value-size", 1 << 20, "--connections", 4,
                           "--depth", 16, "--duration", 4)
             self.assertEqual(flood["unknown"], 0)
-            self.assertGreater(node.json("stats")["admission.refused"], 0)
+            stats = node.json("stats")
+            self.assertLess(stats["disk.compaction_backlog"], 0.8, "RocksDB delays every write from there on")
+            return stats["disk.compaction_backlog"] >= 0.2 and stats["admission.refused"] > 0
+
+        with node:
+            volume.set(holds_compaction=True)
+            wait_until(flood_is_slowed, "a backlog and refused writes", 300)
+            wait_until(lambda: b"n1 is behind with compaction" in node.kvctl("health").stdout, "the warning")
+
+            self.assertEqual(node.kvctl("put", "small", "v").returncode, DONE)
             self.assertEqual(node.kvctl("get", "small").stdout, b"v")
             self.assertNotIn(b"hang", node.kvctl("health").stdout)
 
-            volume.set(read_us=0)
+            volume.set(holds_compaction=False)
             wait_until(lambda: node.json("stats")["admission.write_pace"] == 0, "compaction to catch up")
 
     def test_a_stop_does_not_wait_for_the_compaction_that_holds_up_a_rewrite(self):

@@ -109,10 +109,10 @@ class EveryMetric(unittest.TestCase):
         node = Node("--memory", "32Mi", http=True)
         volume = on_volume(node)
         with node:
-            volume.set(read_us=1_000_000)
+            volume.set(holds_compaction=True)
             # A backlog needs many memtables, and a sanitizer's build takes seconds for each.
             self.see([node], "compaction_backlog_ratio", meanwhile=lambda: write_new_keys(node), seconds=5 * WAIT_S)
-            volume.set(read_us=0)
+            volume.set(holds_compaction=False)
 
     def members_that_fail(self):
         flags = ("--partitions", "16", "--hint-budget", "8KiB", *ROUNDS_OFF)

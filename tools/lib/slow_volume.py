@@ -5,7 +5,8 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SETTINGS = ("cache", "iops", "rate", "read_us", "write_us", "burst_us", "queue", "readahead", "drops")
+SETTINGS = ("cache", "iops", "rate", "read_us", "write_us", "burst_us", "queue", "readahead", "drops",
+            "holds_compaction")
 COLUMNS = ("calls", "reads", "read_bytes", "writes", "written_bytes", "syncs", "waited_us", "longest_us")
 NAME_BYTES = 48
 ROW = struct.Struct(f"{NAME_BYTES}s{len(COLUMNS)}Q")

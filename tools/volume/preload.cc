@@ -33,6 +33,7 @@ using namespace slow_volume;
 namespace {
 
 constexpr int kDescriptors = 1 << 16;
+constexpr Micros kHoldPause(10'000);
 
 Volume* volume = nullptr;  // never destroyed, because threads may outlive main()
 const char* directory = nullptr;
@@ -96,6 +97,8 @@ void closing(int fd) {
 // An offset below 0 means that the transfer has moved the descriptor's position.
 ssize_t moved(int fd, ssize_t bytes, off_t offset, Time (Volume::*on_move)(int, uint64_t, uint64_t)) {
   if (bytes <= 0 || !is_watched(fd)) return bytes;
+  while (wait_for(fd, [] { return volume->holds_this_thread() ? Clock::now() + kHoldPause : Time(); })) {
+  }
   if (offset < 0) offset = lseek(fd, 0, SEEK_CUR) - bytes;
   if (offset >= 0) wait_for(fd, [&] { return (volume->*on_move)(fd, offset, bytes); });
   return bytes;

@@ -43,6 +43,7 @@ struct Row {
 };
 struct State {
   uint64_t cache, iops, rate, read_us, write_us, burst_us, queue, readahead, drops;
+  uint64_t holds_compaction;  // While it is not zero, no transfer of a compaction thread ends.
   Row rows[kRows];
 };
 
@@ -149,6 +150,13 @@ class Volume {
     }
     if (step == 1 && !std::exchange(file.has_grown, false) && !with_metadata) return Time();
     return step > 2 ? Time() : request(row("journal"), step == 1 ? 2 : 1, /*is_write=*/true);
+  }
+
+  bool holds_this_thread() const {
+    if (state_.holds_compaction == 0) return false;
+    char thread[17] = "";
+    prctl(PR_GET_NAME, thread);
+    return std::strstr(thread, "rocksdb:low") != nullptr;
   }
 
   Row& row(int fd) { return row(descriptors_[fd].file->kind); }

@@ -130,6 +130,37 @@ TEST_F(BusyVolumes, SlowTheWritersAndLetGetsAndLocksPass) {
             1 + flood.served.size() + quiet.served.size() + leases.served.size());
 }
 
+// A flood can fill level 0 within a second.
+TEST_F(BusyVolumes, SlowTheWritersOfAllNodesAtOnce) {
+  for (uint32_t halvings = 1; halvings <= 5; ++halvings) {
+    for (const uint32_t number : {2, 3}) set_backlog(number, 10 * halvings);
+    set_backlog(1, 0);
+
+    ring_.pass(150ms);
+
+    for (const uint32_t number : {1, 2, 3}) {
+      EXPECT_EQ(ring_.node(number).figures().at("admission.write_pace"), 32'000'000 >> halvings)
+          << "n" << number;
+    }
+  }
+}
+
+TEST_F(BusyVolumes, SlowTheWritesThatAlreadyWait) {
+  auto& burst = writer("burst:1");
+  ring_.keep_in_flight(burst, 4000);
+  ring_.stop_sending();
+  for (const uint32_t number : {1, 2, 3}) set_backlog(number, 50);
+  ring_.pass(500ms);
+  const size_t before = burst.served.size();
+
+  ring_.pass(1s);
+  EXPECT_NEAR(static_cast<double>(burst.served.size() - before), 100, 10);
+
+  ring_.pass(5s);
+  EXPECT_EQ(burst.served.size() + burst.failures[StatusCode::kOverloaded], 4000U);
+  EXPECT_EQ(ring_.node(1).life()->store().leaves().keys(), 1 + burst.served.size());
+}
+
 TEST_F(BusyVolumes, PaceAFloodOfLeasesToo) {
   ring_.ask_at(1, ClientCreateBucket{{.name = "locks", .conflict = "consistent"}});
   for (const uint32_t number : {1, 2, 3}) set_backlog(number, 50);
