@@ -50,6 +50,11 @@ uint64_t queue_of(uint64_t party_or_connection, QueueClass queue_class) {
 
 bool writes_lease(const ClientPut& put) { return put.if_revision && (put.ttl_ms || put.is_delete()); }
 
+bool writes_small_lease(const ClientRequest& request, size_t bytes) {
+  const auto* put = std::get_if<ClientPut>(&request.body);
+  return put != nullptr && bytes < kBytesOfOnePlace && writes_lease(*put);
+}
+
 FairQueue::PartyId party_of(const Caller& caller, const ClientPut* put) {
   if (planted(Plant::kAdmitInArrivalOrder)) return 0;
   const uint64_t token = caller.principal.token;
@@ -226,6 +231,7 @@ std::vector<AdmissionGate::Number> AdmissionGate::waiting_oldest_first() const {
 }
 
 // A new pace also applies to the writes that already wait, because they can amount to several memtables.
+// Leases are spared, because their own pace has saved up nothing yet.
 void AdmissionGate::set_backlog(uint32_t percent, uint64_t memtable_bytes, Time now) {
   const bool was_on = pace_.is_on();
   pace_.set(percent, memtable_bytes, now);
@@ -234,7 +240,8 @@ void AdmissionGate::set_backlog(uint32_t percent, uint64_t memtable_bytes, Time 
   for (const Number number : waiting_oldest_first()) {
     const Tracked& tracked = requests_.at(number);
     Waiting& waiting = *tracked.waiting;
-    if (waiting.is_paced || !must_wait_for_pace(waiting.request, tracked, now)) continue;
+    if (waiting.is_paced || writes_small_lease(waiting.request, tracked.bytes)) continue;
+    if (!must_wait_for_pace(waiting.request, tracked, now)) continue;
     waiting.is_paced = true;
     queue_.remove(waiting.entry);
     paced_.add(waiting.entry);
@@ -247,7 +254,7 @@ bool AdmissionGate::must_wait_for_pace(const ClientRequest& request, const Track
   if (put == nullptr || (!pace_.is_on() && paced_.size() == 0)) return false;
   if (planted(Plant::kAdmitIgnoresBacklog)) return false;
   if (takes_over_locked_keys(request)) return false;
-  if (tracked.bytes < kBytesOfOnePlace && writes_lease(*put) && pace_of_leases_.allows_write(now)) {
+  if (writes_small_lease(request, tracked.bytes) && pace_of_leases_.allows_write(now)) {
     pace_of_leases_.charge(tracked.bytes, 1);
     return false;
   }

@@ -617,13 +617,15 @@ void Life::pace_transfers(TransferPace::Second second) {
   second.cluster_is_idle = idleness_.is_cluster_idle(now);
   convergence_.pace_transfers(second);
   tasks_.on_second(second.requests + std::exchange(requests_of_peers_, 0), now);
+  compare_backlogs();
 }
 
-// One slow volume must not set the pace of the whole cluster, so its node asks to be passed over.
-void Life::set_cluster_backlog(uint32_t percent) {
-  cluster_backlog_percent_ = percent;
+// One slow volume must not set the pace of the whole cluster, so its node asks to be passed over. The
+// cluster's backlog must already include this node's latest announcement.
+void Life::compare_backlogs() {
   const uint32_t own = own_backlog();
-  if (own >= kBacklogToBeLeftBehind && own >= percent + kBacklogAheadOfOthers) is_left_behind_ = true;
+  if (own >= kBacklogToBeLeftBehind && own >= cluster_backlog_percent_ + kBacklogAheadOfOthers)
+    is_left_behind_ = true;
   if (own < kNotableBacklogPercent || planted(Plant::kKeepBusiestNode)) is_left_behind_ = false;
 }
 

@@ -159,7 +159,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void retire_boots_alone() override;
   void set_clock(int64_t correction_micros, Duration doubt, bool is_confirmed) override;
   void pace_transfers(TransferPace::Second second) override;
-  void set_cluster_backlog(uint32_t percent) override;
+  void set_cluster_backlog(uint32_t percent) override { cluster_backlog_percent_ = percent; }
   uint32_t cluster_backlog() const { return cluster_backlog_percent_; }
   bool has_stalled_disk() const { return ringkv::has_stalled_disk(disk_stalls_.fitness()); }
   void pause_tasks(WallMicros until) override;
@@ -276,6 +276,7 @@ class Life final : public DataPlane, private Committer::Observer {
   void handle(Message& message);
   void run_ready();
   bool resume_backlog();
+  void compare_backlogs();
   void deliver(ReplicaGetReply&& reply, MessageOutbox& outbox);
   void run_tasks(MessageOutbox& outbox);
   void flush(std::function<void(Status)> done);

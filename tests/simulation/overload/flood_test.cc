@@ -161,6 +161,20 @@ TEST_F(BusyVolumes, SlowTheWritesThatAlreadyWait) {
   EXPECT_EQ(ring_.node(1).life()->store().leaves().keys(), 1 + burst.served.size());
 }
 
+TEST_F(BusyVolumes, LetTheLeasesPassThatAlreadyWait) {
+  ring_.ask_at(1, ClientCreateBucket{{.name = "locks", .conflict = "consistent"}});
+  auto& leases = ring_.party("burst:1");
+  leases.put = {.bucket = "locks", .change = PutValue{"v"}, .ttl_ms = 60'000, .if_revision = 0};
+  ring_.keep_in_flight(writer("burst:1"), 4000);
+  ring_.keep_in_flight(leases, 600);
+  ring_.stop_sending();
+  for (const uint32_t number : {1, 2, 3}) set_backlog(number, 50);
+
+  ring_.pass(5s);
+
+  EXPECT_EQ(leases.served.size(), 600U);
+}
+
 TEST_F(BusyVolumes, PaceAFloodOfLeasesToo) {
   ring_.ask_at(1, ClientCreateBucket{{.name = "locks", .conflict = "consistent"}});
   for (const uint32_t number : {1, 2, 3}) set_backlog(number, 50);
@@ -210,6 +224,18 @@ TEST_F(BusyVolumes, OneSetsThePaceWhileAnotherMemberIsDown) {
 
   EXPECT_NEAR(static_cast<double>(flood.served.size()), 500, 25);
   EXPECT_TRUE(flood.failures.empty());
+}
+
+TEST_F(BusyVolumes, OneThatRestartsStaysInUseWhileAnotherMemberIsDown) {
+  ring_.node(2).kill();
+  ring_.pass(15s);
+  ring_.node(3).kill();
+  set_backlog(3, 70);
+
+  ring_.node(3).start();
+  ring_.pass(20s);
+
+  EXPECT_EQ(ring_.node(3).life()->disk_fitness(), Fitness::kFit);
 }
 
 TEST(Flood, LeavesAQuietClientAlone) {
