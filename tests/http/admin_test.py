@@ -31,7 +31,8 @@ class AdminCase(unittest.TestCase):
 
     def ask(self, method, target, body=None, status=200):
         answer = request(self.node, method, target, json=body)
-        self.assertEqual(answer.status, status, answer)
+        logs = "".join(f"\nThe log of {node.name} ends:\n{node.err()[-2000:]}" for node in self.cluster.live())
+        self.assertEqual(answer.status, status, f"{answer}{logs}")
         return answer.json
 
     def get(self, target):
