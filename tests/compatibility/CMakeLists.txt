@@ -6,9 +6,9 @@ set(environment RINGKV_BIN=${PROJECT_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1 P
 
 # With --long, the first of these builds the previous release.
 set(with_old_programs upgrade secure_upgrade interrupted_upgrade kvctl)
-set(with_fixtures format_1 release_0_2 release_0_3 release_0_4 release_0_5 release_0_6 release_0_7 closed_boots
-  retired_boots ordered_buckets consistent_buckets two_sites bucket_limits intents indexes bucket_map due_queues
-  large_values)
+set(with_fixtures format_1 release_0_2 release_0_3 release_0_4 release_0_5 release_0_6 release_0_7 release_0_8
+  closed_boots retired_boots ordered_buckets consistent_buckets two_sites bucket_limits intents indexes bucket_map
+  due_queues large_values)
 # Python cannot load a sanitized library.
 if(NOT RINGKV_SANITIZE)
   list(APPEND with_fixtures shared_store)
@@ -24,8 +24,8 @@ foreach(name ${with_fixtures} ${with_old_programs})
   endif()
 endforeach()
 # These wait half a minute for the nodes' background work, so they start early.
-set_tests_properties(compatibility.release_0_6 compatibility.release_0_7 compatibility.closed_boots
-  compatibility.due_queues PROPERTIES COST 50)
+set_tests_properties(compatibility.release_0_6 compatibility.release_0_7 compatibility.release_0_8
+  compatibility.closed_boots compatibility.due_queues PROPERTIES COST 50)
 
 # It only has to compile.
 add_library(public_addresses OBJECT addresses.cc)

@@ -8,6 +8,9 @@
 #include "ringkv/backup.h"
 #include "ringkv/backup_progress.h"
 #include "ringkv/backup_steps.h"
+#include "ringkv/bucket.h"
+#include "ringkv/bulk_import.h"
+#include "ringkv/bulk_job.h"
 #include "ringkv/bulk_remove.h"
 #include "ringkv/client.h"
 #include "ringkv/cluster_reports.h"
@@ -62,11 +65,18 @@ void take_public_addresses() {
                  &Admin::tls_status, &Admin::tokens, &Admin::transfers, &Admin::whoami);
   take_addresses(&AtomicEntry::check, &AtomicEntry::get, &AtomicEntry::put, &AtomicEntry::remove,
                  &AtomicEntry::update);
+  take_addresses(&Bucket::atomic, &Bucket::count, &Bucket::exists, &Bucket::get, &Bucket::get_many,
+                 &Bucket::increment, &Bucket::lock, &Bucket::mirror, &Bucket::modify, &Bucket::name,
+                 &Bucket::put, &Bucket::put_many, &Bucket::remove, &Bucket::scan, &Bucket::scan_all,
+                 &Bucket::store, &Bucket::transact, &Bucket::update, &Bucket::watch, &Bucket::watch_group);
+  take_addresses(&BulkJob::await_hints, &BulkJob::begin, &BulkJob::bucket, &BulkJob::check_bucket,
+                 &BulkJob::check_bucket_once, &BulkJob::export_options, &BulkJob::gaps_of,
+                 &BulkJob::is_consistent, &BulkJob::note_page, &BulkJob::remove_exported, &BulkJob::survey);
   take_addresses(&Client::connect, &Client::node, &Client::owners_of);
   take_addresses(&ComparisonReport::matches);
   take_addresses(&Context::bytes, &Context::empty);
   take_addresses(&Cut::id, &Cut::survey, &Cut::take);
-  take_addresses(&Db::client_address, &Db::close, &Db::epoch, &Db::http_address, &Db::name, &Db::open,
+  take_addresses(&Db::client_address, &Db::close, &Db::epoch, &Db::http_address, &Db::leave, &Db::name, &Db::open,
                  &Db::peer_address, &Db::reload_tls, &Db::resp_address);
   take_addresses(&GetResult::found);
   take_addresses(&GroupChange::deleted);
@@ -91,7 +101,7 @@ void take_public_addresses() {
                  &Status::reason, &Status::revision, &Status::to_string, &Status::with_index,
                  &Status::with_message, &Status::with_operation_id, &Status::with_reason,
                  &Status::with_revision);
-  take_addresses(&Store::exists, &Store::get_many, &Store::increment, &Store::modify, &Store::put_many,
+  take_addresses(&Store::bucket, &Store::exists, &Store::get_many, &Store::increment, &Store::modify, &Store::put_many,
                  &Store::scan_all, &Store::transact);
   take_addresses(&SurveyedClock::now_ms);
   take_addresses(&Transaction::get, &Transaction::put, &Transaction::remove, &Transaction::update);
@@ -103,7 +113,7 @@ void take_public_addresses() {
       &cancel_json, &check_import, &commit, &commit_json, &compare_backup, &condition_failed, &corruption,
       &create_backup, &create_cluster_secret, &create_unnoted_backup, &cursor_json, &display_key, &dump_line,
       &duration_text, &entry_json, &error_json, &escaped, &forbidden, &from_base64, &from_hex, &hex,
-      &human_bytes, &invalid_argument, &key_json, &list_backups, &lower_case, &message_of,
+      &human_bytes, &import_in_bulk, &invalid_argument, &key_json, &list_backups, &lower_case, &message_of,
       &missing_for_hints_drained, &nearest, &not_found, &note_backup, &note_backup_attempt, &operation_id_in,
       &out_of_space, &overloaded, &parse_duration, &parse_plan_steps, &parse_rate, &parse_size, &parse_token,
       &pause_json, &prune_backups, &prune_cluster_secret, &read_ca_file, &read_credentials_file,

@@ -15,7 +15,7 @@ from clients import Counting, check_all_there
 from listings import listed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
 from old_clients import Withdrawals, old_drivers
-from old_release import NEW, V0_7, VersionedCluster, old_python_environment
+from old_release import NEW, V0_8, VersionedCluster, old_python_environment
 from processes import DONE, LONG, load, statistic, wait_converged, wait_hints_drained, wait_joined, wait_until
 from racing_writes import RACING, RacingWrites
 from registers import BUCKET, Registers
@@ -39,7 +39,7 @@ with ringkv.connect(sys.argv[2:]) as store, store.lock("locks/shop", bucket=buck
 
 @unittest.skipUnless(LONG, "for --long")
 class InterruptedUpgrade(unittest.TestCase):
-    release = V0_7
+    release = V0_8
 
     def setUp(self):
         self.cluster = self.enterContext(VersionedCluster([self.release] * 4, flags=("--partitions", "16"), http=True))

@@ -9,7 +9,7 @@ import json
 import re
 import unittest
 
-from old_release import NEW, V0_7, VersionedCluster, program
+from old_release import NEW, V0_8, VersionedCluster, program
 from processes import (DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, ROUNDS_OFF, UNKNOWN, WRONG_USE, plan, run,
                        statistic, wait_joined, wait_until)
 
@@ -226,7 +226,7 @@ def session_of(kvctl, nodes):
 
 @unittest.skipUnless(LONG, "for --long")
 class PreviousRelease(unittest.TestCase):
-    old = V0_7
+    old = V0_8
 
     @classmethod
     def setUpClass(cls):
@@ -248,14 +248,14 @@ class PreviousRelease(unittest.TestCase):
     def test_the_new_kvctl_with_new_nodes_reports_all_that_the_release_did(self):
         self.assert_like_the_release(kvctl=NEW, nodes=NEW)
 
-    def test_a_load_sends_no_bulk_imports_while_a_member_is_old(self):
+    def test_a_load_sends_bulk_imports_while_a_member_is_old(self):
         with VersionedCluster([NEW, NEW, self.old], flags=("--partitions", "16")) as cluster:
             node = cluster["n1"]
             wait_joined(node)
             path = node.directory / "rows.csv"
             path.write_text("key,value\n" + "".join(f"{number},v\n" for number in range(5000)))
             self.assertIn(b"5000 stored", node.kvctl("load", path).stderr)
-            self.assertEqual(statistic(node, node, "store.bulk_keys"), 0)
+            self.assertEqual([statistic(node, owner, "store.bulk_keys") for owner in cluster.live()], [5000] * 3)
 
 
 class Comparison(unittest.TestCase):

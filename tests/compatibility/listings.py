@@ -1,4 +1,4 @@
-"""Asks a node which keys it lists and counts, through kvctl and through HTTP."""
+"""Asks a node which keys it lists and counts, through kvctl and through HTTP. Updates go through HTTP."""
 import contextlib
 import http.client
 import json
@@ -15,13 +15,26 @@ def listed(node: Node, bucket: str, *flags: str) -> list[str]:
     return keys
 
 
-def http_get(node: Node, path: str, **parameters: str) -> Any:
+def http_call(node: Node, method: str, path: str, parameters: dict[str, str], request: object = None) -> Any:
     with contextlib.closing(http.client.HTTPConnection(node.url.removeprefix("http://"), timeout=WAIT_S)) as connection:
-        connection.request("GET", f"{path}?{urllib.parse.urlencode(parameters)}" if parameters else path)
+        target = f"{path}?{urllib.parse.urlencode(parameters)}" if parameters else path
+        if request is None:
+            connection.request(method, target)
+        else:
+            connection.request(method, target, json.dumps(request), {"Content-Type": "application/json"})
         response = connection.getresponse()
         body = response.read()
     assert response.status == 200, (path, parameters, response.status, body)
     return json.loads(body)
+
+
+def http_get(node: Node, path: str, **parameters: str) -> Any:
+    return http_call(node, "GET", path, parameters)
+
+
+def update(node: Node, bucket: str, key: str, *operations: dict[str, object]) -> Any:
+    """Returns the result of each operation."""
+    return http_call(node, "POST", "/v1/update", {"bucket": bucket}, {"key": key, "ops": operations})["results"]
 
 
 def listed_over_http(node: Node, bucket: str, cursor: str, parameters: dict[str, str]) -> list[str]:

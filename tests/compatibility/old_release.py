@@ -13,8 +13,8 @@ import tempfile
 
 from processes import BIN, DONE, ROOT, Cluster, run
 
-V0_7, NEW = "0.7.0", "new"
-COMMITS = {V0_7: "eff31118022faf9cd33a971dbba097b7f05890f3"}
+V0_8, NEW = "0.8.0", "new"
+COMMITS = {V0_8: "64a7ea1fa2de350b7590626ea91d5aded6ed9ff4"}
 PROGRAMS = ("kvnode", "kvctl")
 
 

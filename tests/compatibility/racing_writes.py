@@ -1,7 +1,7 @@
 """A load in which the drivers of old_clients.py race on one hash and one counter, and overwrite large values."""
 from old_clients import AuditedLoad
 
-# From 32 KiB on, today's nodes keep a value in a blob file, and they index the entries of a large hash.
+# From 32 KiB on, nodes keep a value in a blob file. They also index the entries of a large hash.
 FIRST_FIELDS = {b"first:%d" % number: b"x" * 40 for number in range(1000)}
 LARGE_REPEATS = 20_000
 RACING = "racing"

@@ -1,4 +1,4 @@
-"""Describes release_0_7.tar.xz. make_release_0_7.py writes it with release 0.7.0, and release_0_7_test.py opens it.
+"""Describes release_0_7.tar.xz, which release 0.7.0 wrote. release_0_7_test.py opens it.
 
 The archive was made by the steps that release_0_6.py lists, and has the same keys. Its nodes keep their expiring values
 and their tombstones in the sweeper's queues, which 0.6.0 did not have.

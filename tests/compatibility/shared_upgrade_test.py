@@ -1,4 +1,4 @@
-"""Processes of release 0.7.0 and of today share one store, as a web server's workers do during an upgrade.
+"""Processes of release 0.8.0 and of today share one store, as a web server's workers do during an upgrade.
 
 Run by hand: RINGKV_LONG=1 PYTHONPATH=tests/cluster python3 tests/compatibility/shared_upgrade_test.py
 """
@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from collections.abc import Callable
 
-from old_release import NEW, V0_7, program
+from old_release import NEW, V0_8, program
 from processes import DONE, LONG, run, wait_until
 from sharing import Sharer, sharer
 
@@ -25,8 +25,8 @@ class SharedUpgrade(unittest.TestCase):
         self.check_takeovers(Sharer.kill)
 
     def check_takeovers(self, end: Callable[[Sharer], None]) -> None:
-        holder = self.enterContext(sharer(V0_7, self.folder))
-        for version in (NEW, V0_7, NEW):
+        holder = self.enterContext(sharer(V0_8, self.folder))
+        for version in (NEW, V0_8, NEW):
             successor = self.enterContext(sharer(version, self.folder))
             self.assertTrue(holder.is_holder())
             self.vote(holder)
@@ -39,7 +39,7 @@ class SharedUpgrade(unittest.TestCase):
             self.vote(successor)
             holder = successor
         end(holder)
-        for version in (V0_7, NEW):
+        for version in (V0_8, NEW):
             self.check_votes(version, "--open")
 
     def vote(self, process: Sharer) -> None:

@@ -8,7 +8,7 @@ import unittest
 
 from clients import Clients, Counting, check_all_there, routed
 from loads import check_failures, kvctl_for_each_first_node, wait_for_more_writes
-from old_release import NEW, V0_7, VersionedCluster, program
+from old_release import NEW, V0_8, VersionedCluster, program
 from processes import (DONE, DROPPED_AT_ONCE, LONG, ROUNDS_OFF, change, load, members, statistic, wait_converged,
                        wait_hints_drained, wait_joined, wait_placed, wait_until)
 
@@ -17,7 +17,7 @@ BEFORE = {f"before:{i}": f"value {i} " * 10 for i in range(5000)}
 
 @unittest.skipUnless(LONG, "for --long")
 class Upgrade(unittest.TestCase):
-    old = V0_7
+    old = V0_8
 
     @contextlib.contextmanager
     def under_load(self, nodes):
@@ -54,7 +54,7 @@ class Upgrade(unittest.TestCase):
                     check_failures(self.loads, stops)
             check_failures(self.loads, stops)
             self.check_nothing_is_lost(cluster)
-            self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch + 1)  # It has the standard features.
+            self.assertEqual(cluster["n1"].json("ring")["epoch"], epoch)
 
     def test_a_count_is_right_at_every_node_throughout_the_upgrade(self):
         with VersionedCluster([self.old] * 3) as cluster:
@@ -71,7 +71,7 @@ class Upgrade(unittest.TestCase):
                 cluster[name].end()
                 cluster[name].program = program("kvnode", version)
                 cluster[name].start()
-            wait_until(lambda: "typed-values" in cluster["n2"].json("ring").get("features", []), "the features")
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"})
 
             sums = [cluster[name].kvctl("incr", "visits").stdout for name in ("n2", "n1")]
 

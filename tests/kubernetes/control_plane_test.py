@@ -24,7 +24,7 @@ from kubelet import CORE, Kubelet
 from processes import DONE, LONG, ROOT, WAIT_S, WRONG_USE, Node, dump, kvctl, parse_dump, wait_until
 
 sys.path.append(str(ROOT / "tests/compatibility"))
-from old_release import V0_7, programs_of  # noqa: E402
+from old_release import V0_8, programs_of  # noqa: E402
 
 ZONES = {f"machine-{zone}{number}": f"zone-{zone}" for zone in "abc" for number in (1, 2)}
 SERVICE = f"kv.{NAMESPACE}.svc"
@@ -288,16 +288,16 @@ class Life(ReleaseTest):
 
 
 class Rollouts(ReleaseTest):
-    def test_a_release_of_0_7_0_is_upgraded_and_its_rollouts_then_stop_no_second_pod(self):
+    def test_a_release_of_0_8_0_is_upgraded_and_its_rollouts_then_stop_no_second_pod(self):
         self.run_under_load(self.install_old, self.upgrade_without_cluster_rights, self.add_guard,
                             self.restart_during_a_drain, self.lose_a_pod_during_the_rollout, self.repair_a_bad_setting)
         self.scale_to_zero()
         self.reinstall()
 
     def install_old(self):
-        self.network.images["ringkv:old"] = programs_of(V0_7)
+        self.network.images["ringkv:old"] = programs_of(V0_8)
         self.helm("install", "--set", "secret=kv-secret,image=ringkv:old,backup.enabled=true,rolloutGuard=false",
-                  chart=charts.pack_old_chart(V0_7, self.network.folder))
+                  chart=charts.pack_old_chart(V0_8, self.network.folder))
 
     def upgrade_without_cluster_rights(self):
         """The installed release has no guard, and `auto` must leave it so."""

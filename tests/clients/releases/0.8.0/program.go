@@ -1,4 +1,4 @@
-// A program for the module of release 0.7.0. If it breaks, mend the module, and leave this file as it is.
+// A program for the module of release 0.8.0. If it breaks, mend the module, and leave this file as it is.
 package main
 
 import (
@@ -58,6 +58,12 @@ func scanByEnum(db *ringkv.Store) {
 	check(scan.Err())
 }
 
+func countAndReadEntries(db *ringkv.Store) {
+	expect(must(db.Count(ctx, "k", shop)), 2)
+	_, err := db.Get(ctx, "k1", shop, ringkv.Entries("status"))
+	expect(errors.Is(err, ringkv.ErrWrongType), true)
+}
+
 func main() {
 	file, config := os.Getenv("RINGKV_CREDENTIALS"), ringkv.Config{Timeout: time.Minute}
 	_, err := connect("", nil, config)
@@ -69,6 +75,7 @@ func main() {
 
 	reader := must(connect(file, []string{os.Getenv("RINGKV_URL")}, config))
 	scanByEnum(reader)
+	countAndReadEntries(reader)
 	check(reader.Close())
 	fmt.Println("done")
 }

@@ -1,8 +1,8 @@
-"""Writes release_0_7.tar.xz and release_0_7.json with the programs of release 0.7.0.
+"""Writes the archives that release_0_8.py describes, and release_0_8.json, with the programs of release 0.8.0.
 
-Both files are committed. Run this only to add cases, and never to make a failing test pass:
+These files are committed. Run this only to add cases, and never to make a failing test pass:
 
-    PYTHONPATH=tests/cluster:tests/security:tests/backup:tests/redis python3 tests/compatibility/make_release_0_7.py
+    PYTHONPATH=tests/cluster:tests/security:tests/backup:tests/redis python3 tests/compatibility/make_release_0_8.py
 """
 import json
 import os
@@ -11,20 +11,22 @@ import signal
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable
 
 import backups
 import processes
-from backups import create, ctl, manifest_of
+from backups import create, ctl, fill, manifest_of
 from checks import stop
 from clocks_test import SHIFTED_CLOCK
 from fixtures import AnonymousCluster, pack, reserve_fixed_ports
-from listings import http_get, listed
-from old_release import V0_7, programs_of
+from listings import http_get, listed, update
+from old_release import V0_8, programs_of
 from processes import ROUNDS_OFF, Cluster, Node, statistic, wait_converged, wait_joined, wait_until
 from release_0_5 import PAGE_KEYS, flags_of
 from release_0_6 import (BUCKETS, DELETED, FIRST, IN_FULL_BACKUP, IN_INCREMENT, INDEX, NODES, PARTITIONS, SCANS, SECOND,
                          Write, expiries_at, tombstones_at)
-from release_0_7 import ARCHIVE, PORTS, RECORDED
+from release_0_8 import (ARCHIVE, LARGE, LARGE_HASH, LARGE_LATER, PORTS, RECORDED, RENEWED, VALUES_ARCHIVE,
+                         VALUES_BUCKETS, VALUES_PORTS, Renewed)
 
 START_OF_2012_S = 1_325_376_000
 
@@ -116,17 +118,64 @@ def write(cluster: Cluster, directory: pathlib.Path) -> dict[str, object]:
     return {**recorded, "tombstones": end_with_waiting_tombstones(cluster)}
 
 
+def write_before_renewal(node: Node, renewed: Renewed) -> None:
+    if renewed.made_by:
+        update(node, renewed.bucket, renewed.key, renewed.made_by, {"op": "expire", "ttl": renewed.first_ttl})
+        return
+    has_siblings = len(renewed.values) > 1
+    apply(node, [Write(renewed.bucket, renewed.key, value, renewed.first_ttl, is_sibling=has_siblings)
+                 for value in renewed.values])
+
+
+def field_of_renewed(node: Node, field: str) -> dict[str, object]:
+    return {renewed.key: node.json("--bucket", renewed.bucket, "get", renewed.key).get(field) for renewed in RENEWED}
+
+
+def write_values(cluster: Cluster, directory: pathlib.Path) -> dict[str, object]:
+    """Writes the keys and the backup of the second archive, ends the nodes, and returns their reports."""
+    n1, n2, n3 = cluster.live()
+    wait_joined(n1)
+    for bucket, flags in VALUES_BUCKETS.items():
+        change_ring(cluster, "bucket", "create", bucket, *flags)
+    fill(n1, LARGE)
+    ctl(n1, "load", "-", stdin=json.dumps({"key": "large-hash", "type": "hash", "fields": LARGE_HASH}).encode())
+    for renewed in RENEWED:
+        write_before_renewal(n1, renewed)
+    contexts = field_of_renewed(n1, "context")
+    wait_converged(n1)
+    ctl(n1, "compact")
+
+    for renewed in RENEWED:
+        update(n1, renewed.bucket, renewed.key, renewed.renewal)
+    fill(n1, LARGE_LATER)
+    wait_converged(n1)
+    create(n1, directory, "--strict", "--moment", "require")
+    expiries = field_of_renewed(n1, "expires_at")
+
+    n2.end(signal.SIGKILL)
+    for node in (n1, n3):
+        stop(node)
+    return {"contexts_before_renewal": contexts, "expiries": expiries}
+
+
+def make_archive(archive: pathlib.Path, ports: list[int],
+                 write_all: Callable[[Cluster, pathlib.Path], dict[str, object]]) -> dict[str, object]:
+    reserve_fixed_ports(ports)
+    cluster = AnonymousCluster([V0_8] * NODES, flags=("--partitions", str(PARTITIONS)), http=True)
+    cluster.ports = ports
+    with tempfile.TemporaryDirectory(prefix="ringkv-test-") as scratch, cluster:
+        directory = pathlib.Path(scratch) / "backups"
+        recorded = write_all(cluster, directory)
+        pack(archive, {**{name: node.data for name, node in cluster.nodes.items()}, "backups": directory})
+    return recorded
+
+
 def main() -> None:
-    processes.BIN = backups.BIN = programs_of(V0_7)
-    reserve_fixed_ports(PORTS)
+    processes.BIN = backups.BIN = programs_of(V0_8)
     with tempfile.TemporaryDirectory(prefix="ringkv-test-") as scratch:
-        folder = pathlib.Path(scratch)
-        set_clocks_back(folder / "shift.so")
-        cluster = AnonymousCluster([V0_7] * NODES, flags=("--partitions", str(PARTITIONS)), http=True)
-        cluster.ports = PORTS
-        with cluster:
-            recorded = write(cluster, folder / "backups")
-            pack(ARCHIVE, {**{name: node.data for name, node in cluster.nodes.items()}, "backups": folder / "backups"})
+        set_clocks_back(pathlib.Path(scratch) / "shift.so")
+        recorded = make_archive(ARCHIVE, PORTS, write)
+        recorded["values"] = make_archive(VALUES_ARCHIVE, VALUES_PORTS, write_values)
     RECORDED.write_text(json.dumps(recorded, indent=1, sort_keys=True) + "\n")
 
 

@@ -1,4 +1,4 @@
-// A program for the package of release 0.7.0. If it breaks, mend the package, and leave this file as it is.
+// A program for the package of release 0.8.0. If it breaks, mend the package, and leave this file as it is.
 import assert from "node:assert/strict";
 import { connectWithCredentials, type CredentialsOptions, type Entry, type Store } from "ringkv";
 
@@ -22,6 +22,11 @@ async function useOtherUrls(file: string | undefined): Promise<void> {
   await db.close();
 }
 
+async function countAndReadEntries(db: Store): Promise<void> {
+  assert.equal(await db.count("k"), 1);
+  await assert.rejects(db.get("k1", { entries: ["status"] }), { code: "WRONG_TYPE" });
+}
+
 async function main(): Promise<void> {
   assert.throws(() => connectWithCredentials(undefined), TypeError);
   const file = process.env.RINGKV_CREDENTIALS;
@@ -30,6 +35,7 @@ async function main(): Promise<void> {
   await db.put("k1", "value");
   await useFakeScan(db);
   await useOtherUrls(file);
+  await countAndReadEntries(db);
   await db.close();
   console.log("done");
 }
