@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 4.4)
 set(parent_version "${CMAKE_PROJECT_VERSION}")
 set(RINGKV_CONSUMER_HAS_CXX ${CMAKE_CXX_COMPILER_LOADED})
-project(ringkv VERSION 0.8.0 LANGUAGES CXX)
+project(ringkv VERSION 0.9.0 LANGUAGES CXX)
 if(PROJECT_IS_TOP_LEVEL)
   set(RINGKV_CONSUMER_HAS_CXX ON)
 endif()

@@ -31,7 +31,7 @@ Status check(const Welcome& welcome, ClusterId cluster) {
     return forbidden(cat("it speaks version ", welcome.protocol, " of the protocol, this client version ",
                          kProtocolVersion));
   }
-  // Release 0.7.0 is the oldest node, and the first that sets this flag.
+  // Release 0.8.0 is the oldest node. A node of 0.7.0 passes too, because it sends the same Welcome.
   if (!welcome.takes_runs) {
     return forbidden(
         "it runs a release before 0.7.0, which this client does not support: upgrade the node, or use a "

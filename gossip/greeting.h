@@ -133,9 +133,6 @@ struct JoinRequest {
   bool keep_labels = false;
 };
 
-// A joiner of release 0.7.0 adds this to its protocol version if it has a site or a host label.
-inline constexpr uint32_t kLabelledJoinOffset = 1000;
-
 struct JoinAnswer {
   Status status;
   std::string description;        // of a ring that has the joiner as a member

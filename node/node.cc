@@ -122,8 +122,7 @@ Ports::Parts Node::port_parts() {
               },
           .counts = &resp_counts_,
           .warnings = &client_warnings_,
-          .process = settings_.process_usage,
-          .may_have_older_member = [this] { return member_ == nullptr || !member_->view().older.empty(); }},
+          .process = settings_.process_usage},
       .reception = *this,
       .guard = security_.guard(),
       .links = link_callbacks()};

@@ -1,6 +1,6 @@
 // Carries the code and the reason of a failure in the Status messages of both protocols.
 //
-// Release 0.7.0 refuses the code CONDITION_FAILED. That code therefore travels as INVALID_ARGUMENT, with the
+// Release 0.8.0 refuses the code CONDITION_FAILED. That code therefore travels as INVALID_ARGUMENT, with the
 // exact code in a field of its own.
 #pragma once
 

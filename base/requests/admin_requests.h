@@ -353,7 +353,7 @@ struct ClientSurvey {
   static void fields(auto& self, auto field) {
     field(self.bucket, {.number = 1});
     field(self.all_buckets, {.number = 2});
-    // Release 0.7.0 uses the number 3.
+    // The number 3 is reserved.
     field(self.finished_backup_ms, {.number = 4});
     field(self.had_moment, {.number = 5});
     field(self.missed_moment, {.number = 6});

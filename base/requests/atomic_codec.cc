@@ -15,7 +15,7 @@
 //   entry     u8 kind, string bucket, string key, option revision, option ttl in ms, string payload
 //   outcome   u8 kind, u64 the key's tag, varint revision, string outcome
 //
-// The payload of a get is empty, or lists its reads. A member of release 0.7.0 would ignore those.
+// The payload of a get is empty, or lists its reads.
 namespace ringkv {
 namespace {
 

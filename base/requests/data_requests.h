@@ -140,8 +140,8 @@ struct ClientScan {
   // A key that only a get can decide is listed without a value, even if it is deleted.
   bool lists_cursors = false;
   IndexQuery index = {};
-  // The keys of the page are counted in ClientReply::counted_keys instead of being listed. A node of release
-  // 0.7.0 skips this field and lists them (base/requests/key_count.h).
+  // The keys of the page are counted in ClientReply::counted_keys instead of being listed
+  // (base/requests/key_count.h).
   bool counts = false;
   // Only within a process. The coordinator may put the first entries of the page into ClientReply::outcome
   // (base/requests/packed_entries.h), and their number into ClientReply::counted_keys.
@@ -162,7 +162,7 @@ size_t bytes_of(const ClientScan& scan);
 
 struct EncodedExport {
   std::string bytes;  // base/requests/whole_key_codec.h
-  uint64_t cut = 0;   // The page is from this cut. Clients of release 0.7.0 check that.
+  uint64_t cut = 0;   // The page is from this cut.
 };
 
 // These two inspect the copies of a key. Their answers are reports.

@@ -9,7 +9,7 @@
 
 namespace ringkv {
 
-// The reply must have a page. A node of release 0.7.0 lists the keys that others count.
+// The reply must have a page. Its keys are either counted or listed.
 inline uint64_t keys_of_page(const ClientReply& reply) {
   return reply.counted_keys + std::get<ScanPage>(reply.body).entries.size();
 }

@@ -1,6 +1,6 @@
 // The cursor with which a scan continues behind a given key. A client can make it for any entry.
 //
-// The cursor of a page is a position in base64. This one has a dot, so a node before 0.7.0 refuses it.
+// The cursor of a page is a position in base64. This one has a dot, which tells the two apart.
 #pragma once
 
 #include <string>

@@ -1,6 +1,5 @@
 // A partial read is an operation that asks for less than a key's whole value
-// (docs/internals/typed-values.md#partial-reads). The public API has no such kind, and members of release
-// 0.7.0 refuse it in an update.
+// (docs/internals/typed-values.md#partial-reads). The public API has no such kind.
 //
 // If the key exists, the result has a value with the key's type and expiry, and with the parts that were
 // asked for. A key of another type has none of those parts.

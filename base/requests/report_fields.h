@@ -543,7 +543,7 @@ struct Fields<Survey> {
     field(&Survey::partitions, {5, "partitions"});
     field(&Survey::buckets, {6, "buckets"});
     field(&Survey::members, {7, "members"});
-    // Release 0.7.0 uses the numbers 8 and 9.
+    // The numbers 8 and 9 are reserved.
     field(&Survey::now_ms, {10, "now_ms"});
   }
 };

@@ -43,7 +43,7 @@ struct WireForm {
   uint32_t field = 0;
   WireContent content = WireContent::kFields;
   // If it is not zero, the request's member `node` travels in this further field, as with WireContent::kNode.
-  // Nodes of release 0.7.0 demand that for some requests. A new request lists `node` among its fields
+  // Nodes of release 0.8.0 demand that for some requests. A new request lists `node` among its fields
   // instead.
   uint32_t node_field = 0;
 };

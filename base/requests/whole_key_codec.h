@@ -21,7 +21,6 @@ Result<WholeKey> decode_import(std::string_view key, std::string_view bytes);
 // become siblings, and which readers join. This function returns how many of the first entries fit into one
 // version.
 size_t entries_of_first_part(std::span<const ValueEntry> entries);
-// Nodes of release 0.7.0 refuse such a part as malformed.
 std::string encode_part_of_import(const WholeKey& part);
 bool is_part_of_import(std::string_view bytes);
 

@@ -36,15 +36,19 @@ struct ClusterView {
   std::vector<Boot> running_boots = {};
   // The unreachable members that have answered the latest probe through another node, in order.
   std::vector<NodeId> indirect = {};
-  // The members that are not known to have kFirstOwnerFeature, in order.
-  std::vector<NodeId> older = {};
+  // The members that are not known to have kThisReleaseFeature, in order. Lost members are left out, because
+  // they come back only by joining.
+  std::vector<NodeId> not_upgraded = {};
 
   bool is_cut_off(NodeId node) const { return std::binary_search(cut_off.begin(), cut_off.end(), node); }
   bool is_reachable(NodeId node) const {
     return !std::binary_search(unreachable.begin(), unreachable.end(), node);
   }
   bool is_indirect(NodeId node) const { return std::binary_search(indirect.begin(), indirect.end(), node); }
-  bool is_older(NodeId node) const { return std::binary_search(older.begin(), older.end(), node); }
+  // These two turn false again if a member goes back to the previous release. They may choose a message, but
+  // a new stored format needs a feature in the ring (base/ring/features.h).
+  bool runs_this_release(NodeId member) const { return !std::ranges::binary_search(not_upgraded, member); }
+  bool all_run_this_release() const { return not_upgraded.empty(); }
   bool is_fit(NodeId node) const { return !std::binary_search(unfit.begin(), unfit.end(), node); }
   bool is_silent(NodeId node) const { return std::binary_search(silent.begin(), silent.end(), node); }
   bool seems_ended(Boot boot) const {

@@ -17,11 +17,11 @@ using Features = std::set<std::string>;
 inline constexpr size_t kFeaturesMax = 64;
 inline constexpr size_t kFeatureBytesMax = 32;
 
-// Release 0.7.0 is the first that lists this feature, and it never records it in the ring. So a greeting with
-// it comes from a node that may be a member, and a ring with it has all standard features.
+// A ring with this feature has all standard features, because no release has recorded it without them.
+// Members of release 0.8.0 demand it of each greeting.
 inline constexpr const char* kRunsFeature = "runs";
 
-// Members of release 0.7.0 expect typed values, atomic writes and marks only if the ring lists these.
+// Typed values, atomic writes and marks are stored only once the ring lists these.
 inline constexpr const char* kTypedValuesFeature = "typed-values";
 inline constexpr const char* kAtomicWritesFeature = "atomic-writes";
 inline constexpr const char* kRetiredBootsFeature = "retired-boots";
@@ -55,19 +55,20 @@ inline constexpr const char* kSitesFeature = "sites";
 // neither store nor send the keys of its CAs (base/security/secret_proof.h).
 inline constexpr const char* kClusterSecretFeature = "cluster-secret";
 
-// ---- Members of release 0.7.0 lack this feature.
-
-// The node takes UpdatesAnnounced and ForwardProbe, and relays writes (replication/protocol/messages.h). It
-// stores nothing for that, so the ring never records this feature.
+// Release 0.8.0 is the oldest peer, and the first that lists this feature. The ring never records it. Members
+// of 0.8.0 send UpdatesAnnounced, ForwardProbe and relayed writes only to those that list it.
 inline constexpr const char* kFirstOwnerFeature = "first-owner";
+
+// ---- Members of release 0.8.0 lack this feature.
+
+// The node runs release 0.9.0 or later. ClusterView::runs_this_release() says which members have listed it.
+inline constexpr const char* kThisReleaseFeature = "release-0.9";
 
 // The features of this build. A name that a stored ring may list must stay here for good.
 inline Features supported_features() {
   Features features = standard_features();
-  features.insert(
-      {kTlsFeature, kConsistentBucketsFeature, kSitesFeature, kClusterSecretFeature, kFirstOwnerFeature});
-  // Members of release 0.7.0 look for these in greetings.
-  features.insert({"cuts", "fingerprints", "vote-batches"});
+  features.insert({kTlsFeature, kConsistentBucketsFeature, kSitesFeature, kClusterSecretFeature,
+                   kFirstOwnerFeature, kThisReleaseFeature});
   return features;
 }
 

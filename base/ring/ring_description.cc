@@ -531,11 +531,11 @@ std::string ring_digest(std::string_view encoded) {
 }
 
 Status check_features(const RingDescription& ring, std::string_view node, const Features& supported) {
-  // Release 0.7.0 is the oldest peer, and the first that lists this feature. A running member stops when its
+  // Release 0.8.0 is the oldest peer, and the first that lists this feature. A running member stops when its
   // greeting is FORBIDDEN, so with that code one node that was upgraded too far would stop all the others.
-  if (!supported.contains(kRunsFeature)) {
+  if (!supported.contains(kFirstOwnerFeature)) {
     return invalid_argument(cat("node ", escaped(node),
-                                " runs a release before 0.7.0: upgrade the cluster to 0.7.0 first, or stop "
+                                " runs a release before 0.8.0: upgrade the cluster to 0.8.0 first, or stop "
                                 "all nodes and upgrade them together"));
   }
   const std::string missing = missing_features(ring.features, supported);

@@ -172,7 +172,7 @@ Result<RingDescription> decode_ring_description(std::string_view bytes);
 // SHA-1 of the encoded description, 40 lower-case hex digits: equal on all nodes that hold the same ring.
 std::string ring_digest(std::string_view encoded);
 
-// Returns INVALID_ARGUMENT if the node is older than release 0.7.0, and FORBIDDEN if it lacks a feature that
+// Returns INVALID_ARGUMENT if the node is older than release 0.8.0, and FORBIDDEN if it lacks a feature that
 // the ring uses. The message names the node.
 Status check_features(const RingDescription& ring, std::string_view node, const Features& supported);
 

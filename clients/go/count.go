@@ -34,11 +34,6 @@ func (s *Store) countPage(ctx context.Context, opts options) (countPage, error) 
 	var counted countPage
 	r := newRequest(reading, http.MethodGet, "/v1/count", opts, &counted)
 	r.query.Set("paged", "true")
-	if _, err := s.do(ctx, r); !isAny(err, "NO_SUCH_ROUTE") {
-		return counted, err
-	}
-	// A node of release 0.7.0 can only list the keys. Both routes take the same cursors.
-	var listed scanPage
-	_, err := s.do(ctx, newRequest(reading, http.MethodGet, "/v1/keys", append(opts, PageSize(10_000)), &listed))
-	return countPage{int64(len(listed.Entries)), listed.After}, err
+	_, err := s.do(ctx, r)
+	return counted, err
 }

@@ -45,7 +45,7 @@ func (s *Store) Get(ctx context.Context, key string, opts ...Option) (Entry, err
 type keyState struct {
 	Entry
 	isConsistent bool
-	lastExpiry   string // It is empty if one of the values never expires, or if the node runs release 0.7.0.
+	lastExpiry   string // It is empty if one of the values never expires.
 }
 
 func (s *Store) get(ctx context.Context, key string, opts options) (keyState, error) {

@@ -38,7 +38,7 @@ struct MemberInfo {
   std::optional<uint32_t> takeover_ready;
   // Partitions that it owns no more and has copies of, as far as their owners have yet to take these.
   std::optional<uint32_t> handover_partitions;
-  std::string version = {};  // "0.8.0+COMMIT"; empty if it has not reported one
+  std::string version = {};  // "0.9.0+COMMIT"; empty if it has not reported one
   // Whether it votes on ring changes. A new or wiped member gets its vote once it has all its copies.
   std::optional<bool> voter = {};
   bool stale = false;  // the member does not answer, so its figures are the last ones that it reported
@@ -262,7 +262,7 @@ struct TransferInfo {
   uint64_t keys = 0;  // of partitions that are done
   uint64_t bytes = 0;
   double seconds = 0;  // since it began
-  // Until all transfers to this member have ended. It is unknown at first, and before release 0.7.0.
+  // Until all transfers to this member have ended. It is unknown at first.
   std::optional<double> seconds_left = {};
 };
 

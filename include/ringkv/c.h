@@ -61,7 +61,7 @@ typedef struct ringkv_backup_options_t ringkv_backup_options_t;
 typedef struct ringkv_restore_options_t ringkv_restore_options_t;
 typedef struct ringkv_report_t ringkv_report_t;
 
-// The library's version, such as "0.8.0".
+// The library's version, such as "0.9.0".
 const char* ringkv_version(void);
 
 // ---- Codes and errors
@@ -292,7 +292,7 @@ ringkv_code_t ringkv_request_options_set_durability(ringkv_request_options_t* op
 ringkv_code_t ringkv_request_options_set_primary(ringkv_request_options_t* options, int primary);
 ringkv_code_t ringkv_request_options_set_ttl(ringkv_request_options_t* options, uint64_t ms);
 // For puts. If neither the put nor its bucket has a ttl, the value expires at this time, in milliseconds
-// since 1970, but within 100 years. The default, 0, means never. Nodes of release 0.7.0 ignore it.
+// since 1970, but within 100 years. The default, 0, means never.
 ringkv_code_t ringkv_request_options_set_default_expires_at_ms(ringkv_request_options_t* options,
                                                                uint64_t ms);
 // For writes. A write replaces the values that its context covers. An empty context replaces nothing. NULL
@@ -328,8 +328,7 @@ ringkv_code_t ringkv_request_options_set_index(ringkv_request_options_t* options
 // Gives the value of the index's next field. The index must be set first.
 ringkv_code_t ringkv_request_options_add_equal(ringkv_request_options_t* options, const char* value,
                                                size_t size);
-// A scan begins behind the entry with this ringkv_entry_cursor. NULL or "" unsets the cursor. Except with an
-// index, that needs nodes of release 0.7.0.
+// A scan begins behind the entry with this ringkv_entry_cursor. NULL or "" unsets the cursor.
 ringkv_code_t ringkv_request_options_set_after(ringkv_request_options_t* options, const char* cursor);
 // For watches, and for scans of one group (docs/watch.md). The wait is at most 10 minutes, and the timeout
 // counts on top of it. By default a watch waits for 30 seconds, and a scan does not wait.
@@ -422,7 +421,7 @@ const char* ringkv_entry_cursor(const ringkv_entry_t* entry);
 // When the first of the values expires, in milliseconds since 1970, or 0 if none does.
 uint64_t ringkv_entry_expires_at_ms(const ringkv_entry_t* entry);
 // When the last of the values expires, or 0 if one of them never does. Only the entry of a get or of the
-// watch of a key has it, and only from a node of release 0.8.0 or later.
+// watch of a key has it.
 uint64_t ringkv_entry_last_expires_at_ms(const ringkv_entry_t* entry);
 // Nonzero if too few owners answered to be sure that no later read returns an older value.
 int ringkv_entry_unconfirmed(const ringkv_entry_t* entry);

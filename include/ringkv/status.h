@@ -58,7 +58,7 @@ enum class StatusReason : uint8_t {
   kNodeStopping = 17,   // The node is stopping, and takes no further request.
   kBucketFull = 18,     // The bucket has reached its size limit.
   kOutOfBounds = 19,    // An update's at_least or at_most is false. The code is CONDITION_FAILED.
-  kAtomicUnsupported = 20,  // A node of release 0.7.0 waits for a member that is away.
+  kAtomicUnsupported = 20,  // No supported release gives this reason.
   kAtomicTooLarge = 21,     // An atomic write has too many entries, or too many bytes in all.
   kCutLost = 22,            // The moment that an export reads is gone, so trying again can't help.
   kCutsUnsupported = 23,    // No error has this reason. The number is reserved.

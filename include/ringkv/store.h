@@ -102,7 +102,7 @@ struct PutOptions {
   std::optional<uint64_t> if_revision = {};
   std::optional<Scope> scope = {};
   // If neither the put nor its bucket has a ttl, the value expires at this time, in ms since 1970, but within
-  // 100 years. 0: it never does. Only put and put_many use it, and nodes of release 0.7.0 ignore it.
+  // 100 years. 0: it never does. Only put and put_many use it.
   uint64_t default_expires_at_ms = 0;
 };
 
@@ -162,8 +162,8 @@ struct GetResult {
   // In a consistent bucket, each write gives its key a higher revision. It is 0 for an absent key, and in
   // other buckets.
   uint64_t revision = 0;
-  // When the last of the values expires, in ms since 1970. It is 0 if one of them never does, or if the node
-  // runs release 0.7.0. Only a get and the watch of a key set it.
+  // When the last of the values expires, in ms since 1970. It is 0 if one of them never does. Only a get
+  // and the watch of a key set it.
   uint64_t last_expires_at_ms = 0;
 
   bool found() const { return !values.empty(); }

@@ -4,7 +4,7 @@
 #pragma GCC visibility push(default)
 namespace ringkv {
 
-const char* version();  // such as "0.8.0"
+const char* version();  // such as "0.9.0"
 const char* commit();   // the commit it was built from, or "unknown"
 
 }  // namespace ringkv

@@ -118,8 +118,7 @@ ClusterMember::ClusterMember(Environment& environment, Settings settings, DataPl
                  learn_from_states();
                },
            .wall_now = [this] { return cluster_time().now; },
-           .now = [this] { return environment_.clock.now(); },
-           .has_older_member = [this] { return !older_members().empty(); }},
+           .now = [this] { return environment_.clock.now(); }},
           links) {
   epoch_on_disk_ = ring().epoch();
   driver_.set_ring(ring_view(), environment_.clock.now());
@@ -278,7 +277,7 @@ void ClusterMember::on_greeted_by(const PeerHello& hello) {
 void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
   detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
   clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
-  if (view_.is_older(welcome.node)) is_view_calm_ = false;
+  if (!view_.runs_this_release(welcome.node)) is_view_calm_ = false;
   // The time must be known before this node serves.
   if (greetings_.is_starting()) look_at_clock();
   greetings_.raise_generation(welcome.generation_known);
@@ -603,14 +602,15 @@ std::vector<Boot> ClusterMember::running_boots() const {
   return {boots.begin(), boots.end()};
 }
 
-std::vector<NodeId> ClusterMember::older_members() const {
-  std::vector<NodeId> older;
+std::vector<NodeId> ClusterMember::members_not_upgraded() const {
+  std::vector<NodeId> nodes;
   for (const Member& member : ring().description().members) {
+    if (member.lost) continue;
     const Features* features = greetings_.features_of(member);
-    if (features == nullptr || !features->contains(kFirstOwnerFeature)) older.push_back(member.node);
+    if (features == nullptr || !features->contains(kThisReleaseFeature)) nodes.push_back(member.node);
   }
-  std::sort(older.begin(), older.end());
-  return older;
+  std::ranges::sort(nodes);
+  return nodes;
 }
 
 void ClusterMember::update_view() {
@@ -626,7 +626,7 @@ void ClusterMember::update_view() {
     if (links_.is_reachable(node)) view.silent.push_back(node);
     if (detector_->answers_indirectly(node)) view.indirect.push_back(node);
   }
-  view.older = older_members();
+  view.not_upgraded = members_not_upgraded();
   std::sort(view.cut_off.begin(), view.cut_off.end());
   view.round_trips = detector_->round_trips();
   view.running_boots = running_boots();

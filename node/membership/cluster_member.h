@@ -165,7 +165,7 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void take_outcome();
   void update_view();
   std::vector<Boot> running_boots() const;
-  std::vector<NodeId> older_members() const;
+  std::vector<NodeId> members_not_upgraded() const;
   void update_view_unless_calm();
   bool may_have_peers() const { return !settings_.self.peer_address.empty() || !others_.empty(); }
   bool is_busy() const;

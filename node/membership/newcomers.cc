@@ -66,9 +66,8 @@ Status check_settings(const JoinRequest& request, const std::string& site, const
 }
 
 Status check_versions(const JoinRequest& request) {
-  const uint32_t protocol = request.protocol % kLabelledJoinOffset;
-  if (protocol != kProtocolVersion || request.format != kFormatVersion) {
-    return invalid_argument(cat("the joining node has protocol ", protocol, " and data format ",
+  if (request.protocol != kProtocolVersion || request.format != kFormatVersion) {
+    return invalid_argument(cat("the joining node has protocol ", request.protocol, " and data format ",
                                 request.format, ", but this cluster has protocol ", kProtocolVersion,
                                 " and data format ", kFormatVersion, ": use the same release"));
   }
@@ -221,16 +220,11 @@ void Newcomers::on_new_name(const JoinRequest& request, const Answer& answer) {
     const Result<RingDescription> next = waits(joiner->member)(ring);
     if (!next.ok()) return answer(refusal_by_ring(next.status()));
     if (*next == ring) return answer(told_to_wait(request, ring));
-  } else if (!may_be_queued(request) || !may_queue(ring, joiner->member)) {
+  } else if (!may_queue(ring, joiner->member)) {
     if (Status status = check_may_join(ring, joiner->member); !status.ok())
       return answer(refusal_by_ring(std::move(status)));
   }
   queue_.has(request) ? enqueue(request, answer) : reach_back(request, answer);
-}
-
-// No node of release 0.7.0 may meet a queued member. That release lacks the feature below.
-bool Newcomers::may_be_queued(const JoinRequest& request) const {
-  return request.features.contains(kFirstOwnerFeature) && !member_.has_older_member();
 }
 
 // Whoever can't be reached would only ever be DOWN; and another node at that address isn't he.
@@ -295,7 +289,6 @@ RingDescription Newcomers::with_queue_admitted(const RingDescription& ring) {
     }
     askers.push_back(asker);
     candidates.push_back(*std::move(candidate));
-    candidates.back().may_be_queued = may_be_queued(asker.request);
     candidates.back().guard = [this, request = asker.request](RingEdit edit) {
       return guarded(request, std::move(edit));
     };

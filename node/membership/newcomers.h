@@ -36,7 +36,6 @@ class Newcomers {
     std::function<void(const PeerState&)> learn;  // where the new member is
     std::function<WallMicros()> wall_now;
     std::function<Time()> now;
-    std::function<bool()> has_older_member = [] { return false; };  // or one whose release is unknown
   };
   using Answer = std::function<void(JoinAnswer)>;
 
@@ -48,7 +47,6 @@ class Newcomers {
 
  private:
   void on_new_name(const JoinRequest& request, const Answer& answer);
-  bool may_be_queued(const JoinRequest& request) const;
   void reach_back(const JoinRequest& request, const Answer& answer);
   void enqueue(const JoinRequest& request, const Answer& answer);
   void propose_if_due(Time now);

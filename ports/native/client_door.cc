@@ -176,6 +176,9 @@ bool ClientDoor::on_hello(ConnectionId id, Connection& connection, const Frame& 
                                    ", but this node supports only protocol ", kProtocolVersion,
                                    ": use a client of the same release"));
   }
+  // Release 0.8.0 is the oldest client, and the first that names its release.
+  if (refused.ok() && hello->release.empty())
+    refused = invalid_argument("the client runs a release before 0.8.0: upgrade it");
   if (refused.ok() && connection.proved.is_local) refused = announced_stop_;
   const Result<Welcome> welcome = refused.ok() ? welcome_() : Result<Welcome>(refused);
   if (!welcome.ok()) return refuse(id, connection, welcome.status()), false;

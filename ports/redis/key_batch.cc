@@ -14,7 +14,6 @@
 #include "ports/redis/resp_random.h"
 #include "ports/redis/scripts/program_codec.h"
 #include "ports/redis/scripts/script_commands.h"
-#include "storage/typed/state_reads.h"
 
 namespace ringkv {
 namespace {
@@ -28,11 +27,6 @@ size_t memory_of_results(const UpdateOutcome& outcome) {
 
 bool has_partial_reads(const std::vector<Operation>& operations) {
   return std::any_of(operations.begin(), operations.end(), is_partial_read);
-}
-
-std::vector<Operation> with_whole_reads(std::vector<Operation> operations) {
-  std::replace_if(operations.begin(), operations.end(), is_partial_read, Operation::read());
-  return operations;
 }
 
 }  // namespace
@@ -49,11 +43,8 @@ Result<AtomicBatch::Entries> KeyBatch::first_entries(RespRun& run) {
   for (Key& key : keys_) {
     AtomicEntry& entry = entries.emplace_back(AtomicEntry::get(std::string(key.name)));
     if (key.writes) {
-      entry = AtomicEntry::update(
-          std::string(key.name),
-          has_older_member_ ? with_whole_reads(key.operations) : std::move(key.operations),
-          {.keep_going = true});
-    } else if (!has_older_member_ && has_partial_reads(key.operations)) {
+      entry = AtomicEntry::update(std::string(key.name), std::move(key.operations), {.keep_going = true});
+    } else if (has_partial_reads(key.operations)) {
       entry.operations = std::move(key.operations);
     }
   }
@@ -61,28 +52,13 @@ Result<AtomicBatch::Entries> KeyBatch::first_entries(RespRun& run) {
 }
 
 Result<AtomicBatch::Entries> KeyBatch::second_entries(RespRun&, std::vector<Outcome> outcomes) {
-  for (size_t i = 0; i < keys_.size(); ++i) keep_outcome(keys_[i], std::move(outcomes[i].update));
+  for (size_t i = 0; i < keys_.size(); ++i)
+    keys_[i].outcome = std::make_shared<const UpdateOutcome>(std::move(outcomes[i].update));
   return Entries();
-}
-
-// The outcome is that of an update or an atomic entry.
-void KeyBatch::keep_outcome(Key& key, UpdateOutcome outcome) const {
-  if (has_older_member_ && has_partial_reads(key.operations)) {
-    outcome.results.resize(key.operations.size());
-    std::optional<TypedState> state;
-    if (!key.writes) state = state_to_read(outcome.results.front().value);
-    for (size_t i = 0; i < key.operations.size(); ++i) {
-      if (key.writes && !is_partial_read(key.operations[i])) continue;
-      if (key.writes) state = state_to_read(outcome.results[i].value);
-      outcome.results[i] = read_state(state, key.operations[i]);
-    }
-  }
-  key.outcome = std::make_shared<const UpdateOutcome>(std::move(outcome));
 }
 
 Status KeyBatch::plan_all(RespRun& run) {
   arrived_at_ms_ = static_cast<int64_t>(run.session().port.node.clock.wall_now() / 1000);
-  has_older_member_ = run.session().port.settings.may_have_older_member();
   const RespRandomScope random(run.session().port.node.random);
   for (Command& command : commands_) {
     const Status mistake = plan(command, run.session());
@@ -196,8 +172,6 @@ void KeyBatch::submit(RespRun& run, size_t tag) {
   const std::string& bucket = run.session().selection.bucket();
   if (key.writes) {
     const std::optional<uint64_t> revision = watched_ ? std::optional(watched_->revision) : std::nullopt;
-    if (has_older_member_)
-      return run.update(tag, bucket, key.name, with_whole_reads(key.operations), true, revision);
     return run.update(tag, bucket, key.name, key.operations, true, revision);
   }
   if (key.needs_value) return run.read(tag, key.name, key.operations);
@@ -237,7 +211,7 @@ Status KeyBatch::take_outcome(Key& key, const ClientReply& reply) const {
   if (key.writes) {
     Result<UpdateOutcome> outcome = decode_outcome(reply.outcome);
     if (!outcome.ok()) return outcome.status();
-    keep_outcome(key, *std::move(outcome));
+    key.outcome = std::make_shared<const UpdateOutcome>(*std::move(outcome));
   } else if (key.needs_value) {
     key.outcome = std::get<ExistsAnswer>(reply.body).read;
   } else {

@@ -82,7 +82,6 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   size_t find_or_add_key(std::string_view name);
   Status advance(RespRun& run);
   Status take_outcome(Key& key, const ClientReply& reply) const;
-  void keep_outcome(Key& key, UpdateOutcome outcome) const;
   bool has_changed(const ExistsAnswer& got) const;
   void submit(RespRun& run, size_t tag);
   void reply(const Command& command, RespRun& run) const;
@@ -95,8 +94,6 @@ class KeyBatch final : public RespJob, public AtomicBatch {
   int64_t arrived_at_ms_ = 0;
   std::optional<RespWatchedKey> watched_;
   bool must_get_revision_ = false;
-  // Updates and atomic entries then read whole values, from which the port answers the partial reads.
-  bool has_older_member_ = false;
 };
 
 }  // namespace ringkv

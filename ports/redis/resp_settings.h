@@ -40,8 +40,6 @@ struct RespSettings {
   RespCounts* counts = nullptr;  // They outlive the port, and so do the warnings.
   ClientWarnings* warnings = nullptr;
   std::function<ProcessUsage()> process = [] { return ProcessUsage(); };
-  // A member of release 0.7.0 can't apply partial reads. It may be among the members while this is true.
-  std::function<bool()> may_have_older_member = [] { return false; };
 };
 
 }  // namespace ringkv

@@ -71,7 +71,7 @@ void Forwards::add(RequestNumber number, Forward forward, MessageOutbox& outbox)
 bool Forwards::must_hold_back(const Forward& forward, const Target& target) const {
   const RingView& view = environment_.view;
   if (planted(Plant::kForwardToSilentOwner)) return false;
-  if (forward.is_for_other || forward.put()->step || view.cluster_view().is_older(forward.to)) return false;
+  if (forward.is_for_other || forward.put()->step) return false;
   return forward.started > target.alive_at + kSilence + 3 * view.round_trip(forward.to);
 }
 

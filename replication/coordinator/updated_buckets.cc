@@ -12,7 +12,7 @@ Time UpdatedBuckets::announce(const std::string& bucket, std::span<const NodeId>
                               MessageOutbox& outbox) {
   Time wait_until = now;
   for (const NodeId owner : owners) {
-    if (!view_.answers(owner) || (owner != view_.self() && view_.cluster_view().is_older(owner))) continue;
+    if (!view_.answers(owner)) continue;
     const auto [entry, is_new] = announced_[owner].try_emplace(bucket);
     Announcement& announcement = entry->second;
     if (announcement.is_acknowledged) continue;

@@ -32,7 +32,7 @@ JoinBatch join_at_most(size_t joiners_max, const RingDescription& ring,
     const Member& member = candidates[i].member;
     if (candidates[i].plan_only) {
       batch.outcomes[i] = apply_guarded(candidates[i], waits(member), batch.ring);
-    } else if (candidates[i].may_be_queued && may_queue(batch.ring, member)) {
+    } else if (may_queue(batch.ring, member)) {
       batch.outcomes[i] = apply_guarded(candidates[i], queued_join(member), batch.ring);
     }
   }

@@ -21,7 +21,6 @@ struct JoinCandidate {
   // Wraps the edit that admits the candidate, and adds the checks of its features and its proof of identity.
   // The wrapped edit may record the candidate's key.
   std::function<RingEdit(RingEdit)> guard;
-  bool may_be_queued = false;  // behind a change that is under way (ring_changes.h)
 };
 
 struct JoinBatch {

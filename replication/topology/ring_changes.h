@@ -18,8 +18,7 @@ RingEdit begun_join(const Member& joiner);
 // The same for several members in one change.
 RingEdit begun_joins(std::vector<Member> joiners);
 // A joiner that comes while data moves, or while a leaver is still there, is *queued*. It is a member at
-// once, so that it can serve clients, but it owns nothing. The next change gives it its partitions. Members
-// of release 0.7.0 don't know that state.
+// once, so that it can serve clients, but it owns nothing. The next change gives it its partitions.
 RingEdit queued_join(const Member& joiner);
 // Begins that next change. If the queued members can't get partitions, their joins are cancelled.
 RingEdit begun_queued_joins();

@@ -5,7 +5,7 @@
 //         | in format 2: varint unclear records
 //         | for each bucket, in order: string stored name | string row (bucket_row.h)
 //
-// Release 0.7.0 writes format 1, and builds a partition of format 2 again.
+// The stores of release 0.7.0 have format 1.
 #include "storage/buckets/saved_rows.h"
 
 #include <algorithm>

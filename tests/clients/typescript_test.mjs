@@ -256,11 +256,11 @@ await test("an idle hour counts towards a deadline, but not towards a node's sil
   await other.close();
 });
 
-await test("a count adds up counted pages, and those that a node of release 0.7.0 lists", async () => {
+await test("a count adds up its pages", async () => {
   /** @type {Record<string, object | undefined>} */
   const pages = {
     "/v1/count null": { count: 100, after: "one" },
-    "/v1/keys one": { entries: [{ key_b64: "YQ==" }], after: "two" },
+    "/v1/count one": { count: 1, after: "two" },
     "/v1/count two": { count: 10, after: null },
   };
   const server = http.createServer((request, response) => {
@@ -269,9 +269,9 @@ await test("a count adds up counted pages, and those that a node of release 0.7.
     response.writeHead(page ? 200 : 404);
     response.end(JSON.stringify(page ?? { error: { code: "NO_SUCH_ROUTE", outcome: "failed" } }));
   });
-  const mixed = connect(`http://${await addressOf(server)}`, PATIENT);
-  assert.equal(await mixed.count(), 111);
-  await mixed.close();
+  const paged = connect(`http://${await addressOf(server)}`, PATIENT);
+  assert.equal(await paged.count(), 111);
+  await paged.close();
 });
 
 await db.close();

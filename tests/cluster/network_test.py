@@ -50,7 +50,7 @@ class RawClient:
         self.socket = socket.create_connection((host, int(port)), WAIT_S)
         self.input = self.socket.makefile("rb")
         self.address = "%s:%d" % self.socket.getsockname()
-        self.socket.sendall(frame(HELLO, b"\x08\x02"))
+        self.socket.sendall(frame(HELLO, b"\x08\x02" + field(4, b"0.9.0")))
         assert self.receive()[0] == WELCOME
 
     def receive(self):

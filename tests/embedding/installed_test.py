@@ -106,7 +106,7 @@ class Installed(InScratchFolder):
             "project(program C)", "find_package(ringkv 99 QUIET)",
             "if(ringkv_FOUND)", '  message(FATAL_ERROR "found a later release")', "endif()",
             *(f"find_package(ringkv {version} REQUIRED)"
-              for version in ("0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8"))))
+              for version in ("0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9"))))
 
     def test_the_package_is_found_through_a_link_to_its_library_folder(self):
         (self.scratch / "lib").symlink_to(self.prefix / "lib")

@@ -69,7 +69,8 @@ class AllPorts:
 
     def native(self):
         connection = self.connect(self.node.address)
-        connection.send(frame(HELLO, b"\x08\x02" + (field(3, self.cluster.token.encode()) if self.TLS else b"")))
+        token = field(3, self.cluster.token.encode()) if self.TLS else b""
+        connection.send(frame(HELLO, b"\x08\x02" + token + field(4, b"0.9.0")))
         self.assertEqual(native_frame(connection)[0], WELCOME)
         return connection
 

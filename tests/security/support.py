@@ -164,8 +164,8 @@ class Relay:
 
 HELLO, WELCOME, REFUSED, REQUEST, REPLY = 1, 2, 3, 16, 17
 PEER_HELLO, PEER_WELCOME, PEER_REFUSED = 32, 33, 34
-PEER_FEATURES = ("atomic-writes", "bucket-drop", "bucket-limits", "indexes", "ordered-buckets", "retired-boots", "runs",
-                 "tls", "typed-values", "watch")
+PEER_FEATURES = ("atomic-writes", "bucket-drop", "bucket-limits", "first-owner", "indexes", "ordered-buckets",
+                 "retired-boots", "runs", "tls", "typed-values", "watch")
 STATE_DELTAS, RING_WANTED, RING_CHOSEN, PREPARE, PROMISE = 52, 53, 54, 55, 56
 Frame = collections.namedtuple("Frame", "kind epoch message values")
 
@@ -261,7 +261,7 @@ class Connection:
 
     def greet(self, token=None, client=0):
         """Greets as a client. Returns None if the node welcomes it, and otherwise the reason."""
-        self.send(HELLO, field(1, 2) + fixed64(2, client) + (field(3, token) if token else b""))
+        self.send(HELLO, field(1, 2) + fixed64(2, client) + (field(3, token) if token else b"") + field(4, b"0.9.0"))
         return refusal_in(self.receive(WELCOME, REFUSED), WELCOME)
 
     def greet_as_peer(self, identity, to, channel=0, boot=1, generation=1000, peer_address="127.0.0.1:1", epoch=1):

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/ring/features.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
 
@@ -63,12 +62,12 @@ TEST_F(BusyHash, IsDeletedThroughAnOwnerThatHasNotGotItYet) {
   EXPECT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"});
 }
 
-// Nobody announces updates to a member of release 0.7.0, and such a member announces none.
+// All announcements to that owner get lost.
 TEST_F(BusyHash, LosesItsOldFieldToADeleteThroughAnOwnerThatKnowsOfNoUpdates) {
-  Features older = supported_features();
-  older.erase(kFirstOwnerFeature);
-  ring_.node(owners_[2]).install(older);
-  ring_.restart(owners_[2]);
+  const std::string name = ring_.node(owners_[2]).name();
+  ring_.network().set_interceptor([name](const SimulatedNetwork::Way& way, const Frame& frame, const auto&) {
+    return way.to == name && frame.type == FrameType::kUpdatesAnnounced;
+  });
 
   for (int round = 0; round < 10; ++round) {
     write_beside_increments(owners_[2], {.key = "cart", .change = Delete()});

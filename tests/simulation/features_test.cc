@@ -4,6 +4,7 @@
 #include <optional>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "node/monitoring/views.h"
 #include "tests/simulation/support/scripted_peer.h"
@@ -12,15 +13,15 @@
 namespace ringkv::simulation {
 namespace {
 
-Features features_of_0_6() {
-  return {"atomic-writes", "bucket-drop",  "bucket-limits", "cluster-secret",  "consistent-buckets",
-          "cuts",          "fingerprints", "indexes",       "ordered-buckets", "retired-boots",
-          "sites",         "tls",          "typed-values",  "vote-batches",    "watch"};
+Features features_of_0_7() {
+  Features features = standard_features();
+  features.insert({"cluster-secret", "consistent-buckets", "cuts", "fingerprints", "sites", "tls", "vote-batches"});
+  return features;
 }
 
 Status too_old(const std::string& name) {
   return invalid_argument("node " + name +
-                          " runs a release before 0.7.0: upgrade the cluster to 0.7.0 first, or stop all "
+                          " runs a release before 0.8.0: upgrade the cluster to 0.8.0 first, or stop all "
                           "nodes and upgrade them together");
 }
 
@@ -41,6 +42,7 @@ class MixedReleases : public testing::Test {
   // The node also gets the features that every peer has.
   void restart_with(uint32_t number, Features features) {
     features.merge(standard_features());
+    features.insert(kFirstOwnerFeature);
     if (ring_.node(number).running()) ring_.node(number).kill();
     ring_.node(number).install(features);
     ring_.node(number).start();
@@ -56,6 +58,8 @@ class MixedReleases : public testing::Test {
     return outcome.value_or(corruption("no answer"));
   }
   const Ring& ring_at(uint32_t number) { return ring_.node(number).life()->ring(); }
+  const ClusterView& view_at(uint32_t number) { return ring_.node(number).life()->ring_view().cluster_view(); }
+  NodeId id_of(uint32_t number) { return ring_.node(number).identity().node; }
   bool was_told_to_upgrade(const std::string& name) const {
     return trace_.str().find(
                "node " + name +
@@ -66,6 +70,29 @@ class MixedReleases : public testing::Test {
   std::ostringstream trace_;
   SmallRing ring_{4, &trace_};
 };
+
+TEST_F(MixedReleases, TheViewFollowsAMemberThatGoesBackAndIsUpgradedAgain) {
+  ASSERT_TRUE(view_at(1).all_run_this_release());
+
+  restart_with(3, {});
+  EXPECT_TRUE(view_at(1).runs_this_release(id_of(1)));
+  EXPECT_TRUE(view_at(1).runs_this_release(id_of(2)));
+  EXPECT_FALSE(view_at(1).runs_this_release(id_of(3)));
+  EXPECT_FALSE(view_at(1).all_run_this_release());
+
+  restart_with(3, {kThisReleaseFeature});
+  for (const uint32_t number : {1, 2, 3}) EXPECT_TRUE(view_at(number).all_run_this_release()) << number;
+}
+
+TEST_F(MixedReleases, AMemberThatIsDownCountsAsUpgradedOnlyWhereItHasBeenHeard) {
+  const NodeId n3 = id_of(3);
+  ring_.node(3).kill();
+
+  restart_with(1, {kThisReleaseFeature});
+
+  EXPECT_EQ(view_at(1).not_upgraded, std::vector<NodeId>{n3});
+  EXPECT_TRUE(view_at(2).all_run_this_release());
+}
 
 TEST_F(MixedReleases, AFeatureIsFirstUsedWhenTheLastMemberHasBeenUpgraded) {
   const std::string before = ring_at(1).encoded();
@@ -149,12 +176,12 @@ TEST_F(MixedReleases, AMemberThatIsDowngradedWhileTheFeatureIsRecordedStopsServi
   EXPECT_TRUE(was_told_to_upgrade("n3"));
 }
 
-// The code matters too: a running member of 0.6.0 would stop if it were FORBIDDEN.
-TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
+// The code matters too: a running member of 0.7.0 would stop if it were FORBIDDEN.
+TEST_F(MixedReleases, APeerOfRelease070CanNeitherGreetNorJoin) {
   ring_.node(3).kill();
   ScriptedPeer old(ring_);
   PeerHello hello = ScriptedPeer::hello_as(ring_.node(3), ring_at(1).description());
-  hello.features = features_of_0_6();
+  hello.features = features_of_0_7();
   const JoinRequest join{.protocol = kProtocolVersion,
                          .format = kFormatVersion,
                          .node = {0x57},
@@ -164,20 +191,20 @@ TEST_F(MixedReleases, APeerOfRelease060CanNeitherGreetNorJoin) {
                          .rack = "d",
                          .peer_address = "scripted:7400",
                          .client_address = "scripted:7401",
-                         .features = features_of_0_6()};
+                         .features = features_of_0_7()};
 
   EXPECT_EQ(old.greet(ring_.node(1), hello, false), too_old("n3"));
   EXPECT_EQ(old.join(ring_.node(1), join, false), too_old("n4"));
 
-  hello.features.insert(kRunsFeature);
+  hello.features.insert(kFirstOwnerFeature);
   EXPECT_EQ(old.greet(ring_.node(1), hello, false), Status());
 }
 
 // A member admits a joiner only after it has reached it back.
-TEST_F(MixedReleases, AJoinerKeepsAMemberOfRelease060FromAdmittingIt) {
+TEST_F(MixedReleases, AJoinerKeepsAMemberOfRelease070FromAdmittingIt) {
   PeerHello hello = ScriptedPeer::hello_as(ring_.node(1), ring_at(1).description());
   hello.channel = PeerChannel::kIdentify;
-  hello.features = features_of_0_6();
+  hello.features = features_of_0_7();
   for (const uint32_t number : {1, 2, 3}) ring_.node(number).kill();
   ring_.node(4).start();
   ring_.pass(std::chrono::seconds(1));

@@ -10,7 +10,6 @@
 
 #include "base/requests/admin_requests.h"
 #include "base/requests/update_codec.h"
-#include "base/ring/features.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
 
@@ -73,12 +72,7 @@ TEST_F(PartialReads, NeverRepairALateOwnerWithAnExcerpt) {
   EXPECT_TRUE(local_value(owners_[1]) == local_value(owners_[0]));
 }
 
-TEST_F(PartialReads, AreAnsweredByThePortWhileAMemberCannotApplyThem) {
-  Features older = supported_features();
-  older.erase(kFirstOwnerFeature);
-  ring_.node(owners_[2]).install(older);
-  ring_.restart(owners_[2]);
-
+TEST_F(PartialReads, SeeTheEarlierWritesOfTheirTransaction) {
   EXPECT_EQ(caller_.call({"MULTI", "HLEN h", "HSET h g v", "HGET h g", "HLEN h"}).size(), 5U);
   caller_.send({"EXEC", "PING"});
   ring_.pass(std::chrono::seconds(1));

@@ -11,7 +11,6 @@
 
 #include "base/requests/update_codec.h"
 #include "base/requests/whole_key_codec.h"
-#include "base/ring/features.h"
 #include "tests/simulation/support/resp_caller.h"
 #include "tests/simulation/support/typed_ring.h"
 
@@ -128,14 +127,15 @@ TEST_F(Updates, ThatOverlapAtAllNodesAreAppliedOneAfterTheOther) {
 
 TEST_F(Updates, SeeWhatTheirOwnerHasMissed) {
   use_bucket({.name = "quorum"});
-  Features without_relay = supported_features();
-  without_relay.erase(kFirstOwnerFeature);
-  ring_.node(third_).install(without_relay);
-  ring_.restart(third_);
   update(first_, {Change::increment(1)});
-  ring_.cut(first_, second_);
+  ring_.cut_off(first_);
   ring_.settle();
   update(second_, {Change::increment(10)});
+  // The second owner stays out of reach, so it can't hand the write over.
+  ring_.network().heal_all();
+  ring_.cut(first_, second_);
+  const NodeId third = ring_.node(third_).identity().node;
+  ASSERT_TRUE(ring_.pass_until([&] { return ring_.node(first_).can_reach(third); }));
   ASSERT_EQ(stored_at(first_).at(0).value, "1");
 
   EXPECT_EQ(update(first_, {Change::increment(100)}), 111);

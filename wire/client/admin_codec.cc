@@ -101,18 +101,10 @@ struct RequestDecoder {
 using RequestDecoders = std::map<uint64_t, RequestDecoder>;  // by field
 
 template <class Request>
-void add_decoder(const WireForm& form, RequestDecoders& decoders) {
+void add_decoder(RequestDecoders& decoders) {
+  const WireForm& form = Request::kTraits.wire;
   const RequestDecoder decoder{Request::kTraits.name, form, &decode_by_row<Request>};
   CHECK(form.field != 0 && decoders.emplace(form.field, decoder).second);
-}
-
-// Release 0.7.0 sends these requests in other fields if they use certain settings.
-void add_aliases(RequestDecoders& decoders) {
-  for (const uint32_t field : {39, 48, 57})
-    add_decoder<ClientCreateBucket>({.field = field, .content = WireContent::kOnlyField}, decoders);
-  for (const uint32_t field : {45, 49, 58}) add_decoder<ClientChangeBucket>({.field = field}, decoders);
-  add_decoder<ClientPlan>({.field = 46}, decoders);
-  add_decoder<ClientScrub>({.field = 19, .content = WireContent::kNode}, decoders);
 }
 
 // The table is never destroyed, because nodes may run while the process exits.
@@ -120,16 +112,15 @@ const RequestDecoders& request_decoders() {
   static const auto* const decoders = [] {
     auto* by_field = new RequestDecoders;
     AdminRequest::each_kind([by_field]<class Request>(std::type_identity<Request>) {
-      add_decoder<Request>(Request::kTraits.wire, *by_field);
+      add_decoder<Request>(*by_field);
     });
-    add_aliases(*by_field);
     return by_field;
   }();
   return *decoders;
 }
 
-// A `node_field` has the number of another request, and release 0.7.0 adds an empty `routing` to many
-// requests. Those numbers are lower than that of the real request, so the highest one counts.
+// A `node_field` has the number of another request. That number is lower than the real request's, so the
+// highest one counts.
 const RequestDecoder* decoder_for(std::string_view message, MessageReader& in) {
   const RequestDecoder* chosen = nullptr;
   in.each_number(message, [&chosen](uint64_t number) {

@@ -193,9 +193,7 @@ void fill_scan(const ClientScan& scan, wire::Scan& message) {
   range.set_first_token(scan.exported->first_token);
   range.set_last_token(scan.exported->last_token);
   range.set_all_acknowledged(scan.exported->all_acknowledged);
-  range.set_allow_ordered(true);
   range.set_first_key(scan.exported->first_key);
-  range.set_knows_consistent_buckets(true);
   range.set_cut(scan.exported->cut);
   range.set_keeper(scan.exported->keeper);
   range.set_salvage(scan.exported->salvage);
@@ -281,8 +279,6 @@ Result<ClientRequest::Body> body_from(const wire::ClientRequest& request, const 
   if (!value.empty()) return invalid_argument("a request with values that isn't a put");
   if (request.has_get()) return Body(body_from(request.get()));
   if (request.has_scan()) return Body(scan_or_count_from(request.scan()));
-  if (request.has_range()) return Body(body_from(request.range()));
-  if (request.has_index_scan()) return Body(body_from(request.index_scan()));
   if (request.has_selected_export()) return selected_export_from(request.selected_export());
   if (request.has_watch()) return Body(body_from(request.watch()));
   if (request.has_waiting_scan()) return Body(body_from(request.waiting_scan(), /*watches_group=*/false));
@@ -319,10 +315,9 @@ void WireCodec::encode(const Welcome& welcome, uint64_t epoch, std::string& out)
   message.set_node(welcome.node.value);
   message.set_name(welcome.name);
   message.set_boot(welcome.boot.value);
-  message.set_takes_conditions(true);
   message.set_site(welcome.site);
-  message.set_takes_atomic(true);
   message.set_takes_runs(welcome.takes_runs);
+  message.set_release(welcome.release);
   write_frame(message, FrameType::kWelcome, epoch, out);
 }
 
@@ -397,9 +392,14 @@ Result<Welcome> WireCodec::decode_welcome(const Frame& frame) {
   const auto parsed = parse(frame, FrameType::kWelcome, "welcome", parser, messages_->welcome);
   if (!parsed.ok()) return parsed.status();
   const wire::Welcome& message = **parsed;
-  return Welcome{message.protocol(),  {message.cluster()}, {message.node()},
-                 message.name(),      {message.boot()},    message.has_site() ? message.site() : kFirstSite,
-                 message.takes_runs()};
+  return Welcome{.protocol = message.protocol(),
+                 .cluster = {message.cluster()},
+                 .node = {message.node()},
+                 .name = message.name(),
+                 .boot = {message.boot()},
+                 .site = message.has_site() ? message.site() : kFirstSite,
+                 .takes_runs = message.takes_runs(),
+                 .release = message.release()};
 }
 
 Result<ClientRequest> WireCodec::decode_client_request(const Frame& frame) {

@@ -10,6 +10,7 @@
 #include "base/ids.h"
 #include "base/requests/client_message.h"
 #include "ringkv/status.h"
+#include "ringkv/version.h"
 #include "wire/frame.h"
 
 namespace ringkv {
@@ -23,7 +24,7 @@ struct Hello {
   uint32_t protocol = kProtocolVersion;
   uint64_t client = 0;       // random bits: the client of its operation ids
   std::string token = {};    // an API token; empty: none
-  std::string release = {};  // such as "0.8.0"; empty from clients before that release
+  std::string release = version();  // It is empty from a client before 0.8.0, which a node refuses.
 };
 
 // The answer of a node that serves it.
@@ -35,6 +36,7 @@ struct Welcome {
   Boot boot;
   SiteNumber site = kFirstSite;  // The node is in this site. It is kNoSite while its site has no copies.
   bool takes_runs = true;        // A client refuses a node without it, which is older than 0.7.0.
+  std::string release = version();  // It is empty from a node before 0.9.0.
 };
 
 // Keeps one message object of each type for reuse, so one a loop.

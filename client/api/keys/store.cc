@@ -10,7 +10,6 @@
 #include "client/api/keys/atomic_reply.h"
 #include "client/api/keys/batch.h"
 #include "client/api/keys/modify.h"
-#include "client/api/keys/named_entries.h"
 #include "client/api/keys/scan_call.h"
 #include "client/api/keys/update_reply.h"
 #include "ringkv/bucket.h"
@@ -136,10 +135,6 @@ void Store::remove(std::string_view key, const PutOptions& options, Callback<Put
 void Store::get(std::string_view key, const GetOptions& options, Callback<GetResult> done) {
   Result<ClientRequest> request = get_request(key, options, true);
   if (!request.ok()) return done(request.status());
-  if (!options.entries.empty()) {
-    done = [key = std::string(key), names = options.entries, caller = std::move(done)](
-               Result<GetResult> result) { caller(with_named_entries(std::move(result), key, names)); };
-  }
   submit(*std::move(request),
          [done = std::move(done)](ClientReply reply) { done(result_from<GetResult>(std::move(reply))); });
 }
@@ -200,10 +195,8 @@ Result<PutReceipt> Store::remove(std::string_view key, const PutOptions& options
 Result<GetResult> Store::get(std::string_view key, const GetOptions& options) {
   Result<ClientRequest> request = get_request(key, options, true);
   if (!request.ok()) return request.status();
-  return with_named_entries(
-      result_from<GetResult>(
-          await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); })),
-      key, options.entries);
+  return result_from<GetResult>(
+      await_reply(*this, [&](auto done) { submit(awaited(*std::move(request)), std::move(done)); }));
 }
 
 Result<bool> Store::exists(std::string_view key, const GetOptions& options) {

@@ -34,7 +34,7 @@ export async function getJson(cluster: Cluster, call: Call, key: Bytes, extras: 
   return (await getWithExpiry(cluster, call, key, extras)).json;
 }
 
-/** `lastExpiry` is absent if one of the values never expires, or if the node runs release 0.7.0. */
+/** `lastExpiry` is absent if one of the values never expires. */
 export async function getWithExpiry(
   cluster: Cluster, call: Call, key: Bytes, extras: Partial<Request>,
 ): Promise<{ json: EntryJson; lastExpiry?: string }> {

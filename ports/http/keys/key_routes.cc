@@ -47,7 +47,6 @@ Status read_write_headers(const HttpRequest& request, ClientPut& put) {
     if (!context.ok()) return invalid_argument(cat("Ringkv-Context: ", context.status().message()));
     put.context = *std::move(context);
   }
-  // This is a header because release 0.7.0 ignores an unknown header, but refuses an unknown parameter.
   if (const std::string* text = request.header("ringkv-default-expires-at")) {
     const char* const end = text->data() + text->size();
     const std::from_chars_result parsed = std::from_chars(text->data(), end, put.default_expires_at_ms);

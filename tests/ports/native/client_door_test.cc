@@ -97,6 +97,18 @@ TEST_F(ClientDoorTranscript, TakesRequestsOfWhoHasGreeted) {
   EXPECT_EQ(asked[0].door, kClientListener.id);
 }
 
+TEST_F(ClientDoorTranscript, AClientOfRelease070IsRefused) {
+  std::string bytes;
+  codec.encode(Hello{.client = 5, .release = ""}, bytes);
+  const ConnectionId connection = accept();
+
+  say(connection, bytes);
+
+  EXPECT_FALSE(is_open(connection));
+  ASSERT_EQ(log.lines.size(), 1U);
+  EXPECT_TRUE(log.lines[0].ends_with("the client runs a release before 0.8.0: upgrade it")) << log.lines[0];
+}
+
 TEST_F(ClientDoorTranscript, ARequestBeforeTheGreetingEndsTheConnection) {
   const ConnectionId connection = accept();
   say(connection, get());

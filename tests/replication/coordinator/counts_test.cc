@@ -58,18 +58,9 @@ class Counts : public testing::Test {
     }
   }
 
-  // The owners in `old_owners_` get each request as release 0.7.0 decodes it.
   ClientReply reply_to(uint64_t at, const ClientScan& scan) {
-    const auto old_field = [this](const ClusterFixture::Letter& letter) {
-      const auto* asked = std::get_if<ReplicaScan>(&letter.message);
-      return asked != nullptr && asked->counts_at_ms != 0 && old_owners_.contains(letter.to.value);
-    };
-    cluster_.hold = old_field;
     const uint64_t request = cluster_.ask(at, scan);
-    for (cluster_.run(); !cluster_.in_flight.empty(); cluster_.run()) {
-      for (auto& letter : cluster_.in_flight) std::get<ReplicaScan>(letter.message).counts_at_ms = 0;
-    }
-    cluster_.hold = nullptr;
+    cluster_.run();
     const ClientReply* reply = cluster_.answer(request);
     return reply != nullptr ? *reply : ClientReply{.status = unavailable("no answer")};
   }
@@ -98,7 +89,6 @@ class Counts : public testing::Test {
 
   ClusterFixture cluster_;
   std::set<Partition> scanned_;
-  std::set<uint64_t> old_owners_;
 };
 
 TEST_F(Counts, ScanNothingWhileTheOwnersAgree) {
@@ -256,13 +246,6 @@ TEST_F(Counts, ScanAndBuildThePartitionsThatThePreviousReleaseHasSaved) {
   EXPECT_TRUE(map.wants_build());
 }
 
-TEST_F(Counts, ScanAtOwnersOfThePreviousRelease) {
-  old_owners_ = {2, 3};
-
-  EXPECT_EQ(count(1, {.limit = 7}), kKeys);
-  EXPECT_EQ(scanned_.size(), kTestPartitions);
-}
-
 TEST_F(Counts, GoOnUnderANewRing) {
   const uint64_t request = cluster_.ask(1, ClientScan{.counts = true});
   const Ring& next = cluster_.next_ring([](RingDescription&) {});
@@ -309,8 +292,6 @@ TEST_F(CountsOfFive, MatchAScanThroughRandomWritesAndOutages) {
     random() % 10 == 0 ? write_without(away, std::move(next), at) : write(std::move(next), at);
     if (random() % 4 == 0) cluster_.see_unreachable({away});
     if (random() % 4 == 0) sweep_for(seconds(1));
-    old_owners_.clear();
-    if (random() % 8 == 0) old_owners_ = {1 + at % 5};
 
     count(at, {.limit = static_cast<uint32_t>(random() % 2 == 0 ? 0 : 1 + random() % 30)});
 

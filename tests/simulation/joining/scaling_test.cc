@@ -65,7 +65,6 @@ class Scaling : public testing::Test {
   void start_n5_behind_n4() {
     ring_.node(4).start();
     ASSERT_TRUE(ring_.pass_until([this] { return ring().change.has_value(); }));
-    ring_.pass(200ms);  // The members must learn that n4 is not of an older release.
     ASSERT_TRUE(ring().change && !ring().change->switched);
     ring_.node(4).freeze(60s);
     ring_.node(5).start();

@@ -67,19 +67,12 @@ TEST_F(ConditionalWire, AConditionWithoutAWriteIsRefused) {
             StatusCode::kInvalidArgument);
 }
 
-TEST_F(ConditionalWire, TheWelcomeHasTheFlagsThatClientsOfRelease070Demand) {
+TEST_F(ConditionalWire, TheWelcomeHasTheFlagThatClientsOfRelease080Demand) {
   codec_.encode(Welcome{}, 1, bytes_);
-  const auto welcome = parsed<wire::Welcome>();
-  EXPECT_TRUE(welcome.takes_conditions() && welcome.takes_atomic() && welcome.takes_runs());
+  EXPECT_TRUE(parsed<wire::Welcome>().takes_runs());
 }
 
-TEST_F(ConditionalWire, AnExportHasTheFlagsThatNodesOfRelease070Demand) {
-  sent(ClientScan{.exported = ExportRange{}});
-  const wire::ExportRange range = parsed<wire::ClientRequest>().scan().exported();
-  EXPECT_TRUE(range.allow_ordered() && range.knows_consistent_buckets());
-}
-
-TEST_F(ConditionalWire, AFalseConditionIsAnInvalidArgumentToRelease070) {
+TEST_F(ConditionalWire, AFalseConditionIsAnInvalidArgumentToRelease080) {
   const Status got = answered({.status = condition_failed("it has another revision", 12)}).status;
 
   EXPECT_EQ(got.to_string(), "CONDITION_FAILED: it has another revision");

@@ -301,6 +301,14 @@ TEST(WireCodec, AWelcomeSaysWhetherTheNodeTakesRuns) {
   }
 }
 
+TEST(WireCodec, AWelcomeNamesTheRelease) {
+  WireCodec codec;
+  std::string bytes;
+  codec.encode(Welcome(), 9, bytes);
+
+  EXPECT_EQ(codec.decode_welcome(only_frame(bytes))->release, version());
+}
+
 TEST(WireCodec, AHelloBringsItsTokenAndReleaseAndFitsAnUnauthenticatedFrame) {
   WireCodec codec;
   const std::string token = api_token_text({~0ULL, std::string(kTokenSecretBytes, 's')});

@@ -27,11 +27,6 @@ bool may_send_bulk_imports(Session& session, const BulkJob& job) {
   return is_admin.ok() && *is_admin;
 }
 
-// Release 0.7.0 leaves the keys of a bulk import out of its audit log.
-bool audits_bulk_imports(const MemberInfo& member) {
-  return !member.version.empty() && !member.version.starts_with("0.7.");
-}
-
 // A node would give the bucket's ttl to the put of such a row.
 WholeKey with_bucket_ttl(const LoadEntry& entry, const BucketInfo& bucket, uint64_t now_ms) {
   WholeKey whole = whole_key_of(entry, now_ms);
@@ -111,9 +106,6 @@ std::optional<Survey> BatchLoader::survey_for_bulk() const {
   const SurveyedBucket& bucket = survey->buckets.front();
   if (bucket.generation != job_.bucket().generation || !suits_bulk_imports(bucket.settings)) return {};
   if (!std::ranges::all_of(survey->members, &SurveyedMember::up)) return {};
-
-  const Result<ClusterStatus> cluster = session_.admin().status();
-  if (!cluster.ok() || !std::ranges::all_of(cluster->members, audits_bulk_imports)) return {};
   return *std::move(survey);
 }
 

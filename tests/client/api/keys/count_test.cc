@@ -10,14 +10,13 @@
 namespace ringkv {
 namespace {
 
-// The second page comes from a node of release 0.7.0.
 std::vector<ClientReply> three_pages() {
   return {{.body = ScanPage{.after = "one"}, .counted_keys = 100},
-          {.body = ScanPage{{{"a"}, {"b"}}, "two"}},
+          {.body = ScanPage{.after = "two"}, .counted_keys = 2},
           {.body = ScanPage(), .counted_keys = 10}};
 }
 
-TEST(Count, AddsUpCountedAndListedPagesAndGivesEachTheTimeout) {
+TEST(Count, AddsUpItsPagesAndGivesEachTheTimeout) {
   ScriptedStore store(three_pages());
 
   EXPECT_EQ(*store.count({.bucket = "b", .prefix = "p", .timeout = std::chrono::seconds(2)}), 112U);

@@ -66,8 +66,7 @@ TEST_F(Modify, PassesOnTheLatestExpiry) {
   EXPECT_FALSE(store.request<ClientPut>(1).ttl_ms);
 }
 
-// Release 0.7.0 reports only the earliest expiry, which would end the life of the other sibling too soon.
-TEST_F(Modify, SetsNoExpiryIfTheNodeReportsOnlyTheEarliest) {
+TEST_F(Modify, SetsNoExpiryIfOneSiblingNeverExpires) {
   const GetResult read{.values = {"a", "b"}, .expires_at_ms = 1000};
   ScriptedStore store(Replies{{.body = read}, written_});
 

@@ -1,4 +1,3 @@
-// The store answers as a node of release 0.7.0 does, with the whole value.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -15,14 +14,12 @@ using Texts = std::vector<std::string>;
 
 std::vector<ClientReply> always(GetResult result) { return {{.body = std::move(result)}}; }
 
-GetResult whole_hash() {
-  return {.values = {R"({"a":"1","b":"2","c":"3"})"},
-          .type = ValueType::kHash,
-          .entries = {{"a", "1"}, {"b", "2"}, {"c", "3"}}};
+GetResult two_fields() {
+  return {.values = {R"({"a":"1","c":"3"})"}, .type = ValueType::kHash, .entries = {{"a", "1"}, {"c", "3"}}};
 }
 
-TEST(NamedEntries, AreSentAndPickedFromTheAnswerByEveryKindOfGet) {
-  ScriptedStore store(always(whole_hash()));
+TEST(NamedEntries, AreSentByEveryKindOfGet) {
+  ScriptedStore store(always(two_fields()));
   const GetOptions options{.entries = {"c", "absent", "a", "c"}};
 
   std::vector<Result<GetResult>> results = store.get_many({"k"}, options);
@@ -36,19 +33,8 @@ TEST(NamedEntries, AreSentAndPickedFromTheAnswerByEveryKindOfGet) {
   }
 }
 
-TEST(NamedEntries, LeaveAKeyFoundEvenIfNoneExists) {
-  EXPECT_EQ(ScriptedStore(always(whole_hash())).get("k", {.entries = {"x"}})->values, Texts{"{}"});
-  EXPECT_FALSE(ScriptedStore(always({})).get("k", {.entries = {"x"}})->found());
-}
-
-TEST(NamedEntries, AreRefusedForAString) {
-  ScriptedStore store(always({.values = {"v"}}));
-
-  EXPECT_EQ(store.get("k", {.entries = {"a"}}).status().reason(), StatusReason::kWrongType);
-}
-
 TEST(NamedEntries, AreNotSentBeyondTheirLimitsOrByExists) {
-  ScriptedStore store(always(whole_hash()));
+  ScriptedStore store(always(two_fields()));
 
   EXPECT_EQ(store.get("k", {.entries = Texts(kGetEntriesMax + 1)}).status().code(), StatusCode::kTooLarge);
   EXPECT_EQ(store.get("k", {.entries = {"a", std::string(kGetEntriesBytesMax, 'b')}}).status().code(),
