@@ -299,6 +299,8 @@ RINGKV_PLANT(kExpiryHidesValue, "expiry-hides-value", "a context doesn't replace
              "simulation:Siblings.DoNotAriseFromANewExpiryBetweenAGetAndItsPut")
 RINGKV_PLANT(kCountHintOfSlowOwner, "count-hint-of-slow-owner", "a hint counts at once for an owner that is only slow",
              "simulation:SlowOwners.AreAwaitedSoThatTheNextGetSeesThePut")
+RINGKV_PLANT(kCountHintTooEarly, "count-hint-too-early", "a hint makes W although enough owners are about to answer",
+             "simulation:SlowOwners.AreAwaitedAlsoBesideAFullDisk")
 RINGKV_PLANT(kStampBehindBlindly, "stamp-behind-blindly", "an owner that may have missed writes doesn't read first",
              "simulation:BlindPuts.ReplaceWhatARestartedOwnerHasMissed")
 

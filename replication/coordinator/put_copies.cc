@@ -198,17 +198,25 @@ bool PutCopies::suffice(Counts counts) const {
     present += slot.on_present ? 1 : 0;
     next += slot.on_next ? 1 : 0;
   }
-  if (planted(Plant::kCountReplicaTwice)) {
-    present += static_cast<uint32_t>(static_cast<std::ptrdiff_t>(held_by_.size()) -
-                                     std::count_if(slots_.begin(), slots_.end(), [](const Slot& slot) {
-                                       return slot.state == OwnerState::kHolds;
-                                     }));
-  }
   return present >= rules_.needed && next >= rules_.needed_next;
 }
 
+bool PutCopies::is_reached_on(bool Slot::* list, uint32_t needed) const {
+  size_t holding = 0, awaited = 0, filled = 0;
+  for (const Slot& slot : slots_) {
+    if (!(slot.*list)) continue;
+    holding += slot.state == OwnerState::kHolds ? 1 : 0;
+    awaited += slot.state == OwnerState::kAwaited ? 1 : 0;
+    filled += is_filled(slot) ? 1 : 0;
+  }
+  if (planted(Plant::kCountReplicaTwice) && held_by_.size() >= needed) return true;
+  bool owners_may_suffice = awaits_slow_owners_ && holding + awaited >= needed;
+  if (planted(Plant::kCountHintTooEarly) || planted(Plant::kCountHintOfSlowOwner)) owners_may_suffice = false;
+  return (owners_may_suffice ? holding : filled) >= needed;
+}
+
 bool PutCopies::reached() const {
-  return suffice([this](const Slot& slot) { return is_filled(slot); });
+  return is_reached_on(&Slot::on_present, rules_.needed) && is_reached_on(&Slot::on_next, rules_.needed_next);
 }
 
 bool PutCopies::possible() const {

@@ -8,8 +8,8 @@
 // the coordinator does; that fills no slot, since its own copy is one already. Nobody stands in for the
 // coordinator itself: its copy is on its way to its disk.
 //
-// Reads don't see hints. A hint for an owner that is only slow therefore fills its slot only once the put has
-// waited for half of its timeout.
+// Reads don't see hints. Until the put has waited for half of its timeout, a hint therefore fills no slot of an
+// owner that is only slow, and none at all while the owners that may still answer are enough.
 //
 // A stand-in is always in its owner's site. A local put has a slot for every owner too, but only those of its
 // site count.
@@ -64,7 +64,7 @@ class PutCopies {
   // among them.
   std::vector<NodeId> on_view(const RingView& view);
 
-  // From now on, the hints for owners that are only slow count too.
+  // From now on, all hints count.
   void stop_waiting_for_slow_owners() { awaits_slow_owners_ = false; }
 
   // Whom to ask now to keep hints, and for whom. With `at_once` for those owners too that may yet acknowledge
@@ -110,6 +110,7 @@ class PutCopies {
   Keeper* keeper_of(const Hint& hint);
   template <class Counts>
   bool suffice(Counts counts) const;
+  bool is_reached_on(bool Slot::* list, uint32_t needed) const;
   bool counts(const Keeper& keeper) const { return counts(keeper.node); }
   bool is_filled(const Slot& slot) const;
   static bool may_yet_hold(const Slot& slot);

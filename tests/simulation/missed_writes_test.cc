@@ -81,6 +81,22 @@ TEST_F(SlowOwners, AreAwaitedSoThatTheNextGetSeesThePut) {
   EXPECT_EQ(values_at(owners_[1], 2), Values{"new"});
 }
 
+TEST_F(SlowOwners, AreAwaitedAlsoBesideAFullDisk) {
+  ring_.node(owners_[2]).set_space({.free_bytes = 1 << 20, .size_bytes = uint64_t{1} << 40});
+  ring_.pass(Seconds(15));
+  ring_.network().set_interceptor(
+      [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>& release) {
+        if (frame.type != FrameType::kReplicaPut || way.to != ring_.node(owners_[1]).name()) return false;
+        ring_.world().events.after(std::chrono::milliseconds(150), release);
+        return true;
+      });
+
+  ASSERT_EQ(put_at(owners_[0], "new").status, Status());
+
+  ring_.node(owners_[0]).freeze(Seconds(1));  // The get must ask the other two owners.
+  EXPECT_EQ(values_at(owners_[1], 2), Values{"new"});
+}
+
 TEST_F(SlowOwners, AreReplacedByHintsAfterHalfOfTheTimeout) {
   delay_copies(Seconds(60));
   const Time began = now();
