@@ -77,6 +77,7 @@ nav:
       - docs/internals/requests.md
       - docs/internals/versions.md
       - docs/internals/typed-values.md
+      - docs/internals/handover.md
       - docs/internals/registers.md
       - docs/internals/atomic.md
       - docs/internals/cuts.md

@@ -283,12 +283,30 @@ RINGKV_PLANT(kPutAtAnyOwner, "put-at-any-owner", "any owner stamps the puts of a
              "simulation:Races.EndAsSomeOrderOfTheCallsWould")
 RINGKV_PLANT(kKeepUnreadUpdate, "keep-unread-update", "a put or delete keeps the updates that came after its read",
              "simulation:Races.EndAsSomeOrderOfTheCallsWould simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
-RINGKV_PLANT(kUpdateBeforeAcknowledged, "update-before-acknowledged", "a bucket's first update waits for no owner",
-             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould")
-RINGKV_PLANT(kAcknowledgeBeforeWritesEnd, "acknowledge-before-writes-end", "a first update overtakes the earlier writes",
-             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould")
-RINGKV_PLANT(kAnnounceOnlyOnce, "announce-only-once", "a restarted owner isn't told that a bucket takes updates",
-             "simulation:FirstOwner.GetsThePutsOfARestartedOwnerAfterTheNextUpdate")
+RINGKV_PLANT(kWriteWithoutPermit, "write-without-permit", "a write waits for no other owner",
+             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould simulation:Races.KeepTheirOrderThroughPlannedEvents")
+RINGKV_PLANT(kGivePermitEarly, "give-permit-early", "an owner gives a permit before its writes have been answered",
+             "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould simulation:Handover.WaitsForTheWritesOfAStoppingOwner")
+RINGKV_PLANT(kKeepGivenPermit, "keep-given-permit", "an owner goes on writing after it has given the permit",
+             "replication:Permits.NeverLetTwoOwnersWriteAtOnce")
+RINGKV_PLANT(kKeepPermitsOfOldBoot, "keep-permits-of-old-boot", "a restarted owner isn't told that a bucket takes updates",
+             "replication:Permits.AreAskedForAgainAfterAnOwnersRestart")
+RINGKV_PLANT(kKeepPermitsOfOldRing, "keep-permits-of-old-ring", "permits outlast a change of the owners",
+             "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
+RINGKV_PLANT(kForgetFormerOwner, "forget-former-owner", "a new owner doesn't wait for the one that it replaces",
+             "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
+RINGKV_PLANT(kKeepPermitsAfterStall, "keep-permits-after-stall", "an owner that has stood still relies on its permits",
+             "simulation:Handover.AfterAThawLosesNoAppend")
+RINGKV_PLANT(kStampReadFromBeforeStall, "stamp-read-from-before-stall", "an update is stamped with what it read before a freeze",
+             "simulation:Handover.AfterAThawReadsAgain")
+RINGKV_PLANT(kNoPermitsReset, "no-permits-reset", "a restarted owner stamps puts at once",
+             "simulation:Handover.LetsARestartedOwnersDeleteWaitForTheSubstitute")
+RINGKV_PLANT(kIgnoreReturnedOwner, "ignore-returned-owner", "a substitute goes on until its own view shows the owner",
+             "replication:Permits.AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays")
+RINGKV_PLANT(kPutHidesUpdate, "put-hides-update", "a put with a context hides an update that it has not seen",
+             "simulation:Races.EndAsSomeOrderOfTheCallsWould simulation:StaleContexts.AreRefusedAfterEachKindOfUpdate")
+RINGKV_PLANT(kCheckOnlyOwnCopy, "check-only-own-copy", "an owner that has missed an update takes a stale context",
+             "simulation:StaleContexts.AreRefusedByAnOwnerThatHasMissedTheUpdate")
 RINGKV_PLANT(kNoRelay, "no-relay", "both ends of a cut link act as the first owner",
              "simulation:FirstOwner.DecidesConditionsAloneWhileALinkIsCut")
 RINGKV_PLANT(kForwardToSilentOwner, "forward-to-silent-owner", "writes go on leaving for an owner that answers none",

@@ -1,7 +1,8 @@
 // The Data page's writes. Each is based on the state that the user has seen, and throws a Conflict if that is outdated.
 //
 // A consistent bucket checks the condition itself. In other buckets the key is read again just before the write. The
-// write still carries the context that the user has seen, so a write in between becomes a sibling.
+// write still carries the context that the user has seen, so a put in between becomes a sibling. After an update in
+// between, the node refuses the write.
 
 import { shortKey, toArray } from "./data_bytes.js";
 import { sendOnce } from "./data_operations.js";

@@ -93,8 +93,9 @@ enum class FrameType : uint8_t {
   kIndexReadReply = 96,
   kRunPut = 97,
   kForwardProbe = 98,
-  kUpdatesAnnounced = 99,
-  kUpdatesAcknowledged = 100,
+  kPermitWanted = 99,
+  kPermitGiven = 100,
+  kPermitsReset = 101,
 };
 
 struct Frame {

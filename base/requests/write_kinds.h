@@ -22,7 +22,7 @@ enum class ReadFirst : uint8_t {
 };
 
 enum class StampedBy : uint8_t {
-  kAnyOwner,    // unless the bucket takes updates (replication/coordinator/updated_buckets.h)
+  kAnyOwner,    // unless the bucket takes updates (replication/coordinator/permits.h)
   kFirstOwner,  // the first one that can be reached
 };
 

@@ -119,6 +119,8 @@ struct PeerState {
   WallMicros tasks_pause_set_at = 0;
   bool is_idle = false;          // It has had no clients lately (node/data_plane/idleness.h).
   uint32_t backlog_percent = 0;  // of its compaction, as in EngineLoad
+  // It has writes under way of keys whose reads have been switched to other owners.
+  bool writes_former_keys = false;
 
   std::pair<uint64_t, uint64_t> age() const { return {generation, version}; }
   // This state was made from the node's join request, and no member has reported a start of it since.

@@ -19,8 +19,12 @@ void read_and_remove(Store& store, std::string_view key, PutOptions options, uin
   store.get(key, get_options, [&store, key, options, reply](Result<GetResult> read) mutable {
     if (!read.ok()) return reply(read.status());
     if (!read->found()) return reply(PutReceipt());
-    options.context = std::move(read->context);
-    store.remove(key, options, std::move(reply));
+    PutOptions with_context = options;
+    with_context.context = std::move(read->context);
+    store.remove(key, with_context, [&store, key, options, reply](Result<PutReceipt> removed) mutable {
+      if (removed.status().code() != StatusCode::kConditionFailed) return reply(std::move(removed));
+      store.remove(key, options, std::move(reply));  // The key has had an update since the read.
+    });
   });
 }
 

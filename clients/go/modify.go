@@ -21,7 +21,8 @@ func Attempts(n int) Option { return Option{"Attempts", "", n} }
 // Without a TTL of the call or the bucket, the new value keeps the latest expiry of the values that were read.
 //
 // In a consistent bucket, fn runs again if the key has changed meanwhile. It never does after an unknown outcome.
-// In a bucket with siblings, a concurrent write stays as a sibling, so fn must merge its values.
+// In a bucket with siblings, fn runs again after a concurrent update. A concurrent put stays as a sibling, so fn must
+// merge its values.
 func (s *Store) Modify(ctx context.Context, key string, fn func(values [][]byte) ([]byte, error),
 	opts ...Option) (Receipt, error) {
 	if err := checkOptions("Modify", opts, quorumOptions+" R TTL Attempts"); err != nil {

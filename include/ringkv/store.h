@@ -86,7 +86,8 @@ enum class Scope : uint8_t {
 
 struct PutOptions {
   std::string bucket = {};  // empty: the default bucket
-  // Nothing: a blind put takes what its coordinator holds. Empty: replaces nothing.
+  // Nothing: a blind put takes what its coordinator holds. Empty: replaces nothing. The write gets
+  // CONDITION_FAILED if the key has had an update that the context has not seen (docs/data-types.md).
   std::optional<Context> context = {};
   // Without a context: takes what r replicas hold, as every delete without one does.
   bool read_first = false;
@@ -461,8 +462,9 @@ class Store {
                                            const PutOptions& options = {});
 
   // Reads the key, calls `function` with its siblings (none if the key doesn't exist), and writes what that
-  // returns in place of exactly those siblings. In most buckets this is not a transaction: a concurrent write
-  // stays as a sibling, and the next modify receives both.
+  // returns in place of exactly those siblings. In most buckets this is not a transaction: a concurrent put
+  // stays as a sibling, and the next modify receives both. After a concurrent update, such as an increment,
+  // modify begins again as it does in a consistent bucket.
   //
   // If neither the options nor the bucket have a ttl, the new value keeps the latest expiry of the siblings.
   // If one of them never expires, neither does the new value.

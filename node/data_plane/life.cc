@@ -153,7 +153,7 @@ Life::Life(Environment& environment, NodeId self, const Options& options, const 
              }}) {
   // Hints may arrive before the first tick has set the pace.
   convergence_.pace_transfers({.has_just_returned = true});
-  coordinator_.environment().gaps.note_gap(self_, environment_.clock.now());
+  coordinator_.on_start(environment_.clock.now());
 }
 
 Life::~Life() { withdraw_from_local_reader(); }
@@ -658,7 +658,8 @@ PeerState Life::summary() const {
           .retired_head = retirement().stored_head().digest,
           .closed_retired_head = retirement().has_closed_head(),
           .synced_batch = committer_.synced_write_batch(),
-          .is_idle = idleness_.is_node_idle(environment_.clock.now())};
+          .is_idle = idleness_.is_node_idle(environment_.clock.now()),
+          .writes_former_keys = coordinator_.writes_former_keys()};
 }
 
 Fitness Life::disk_fitness() const {

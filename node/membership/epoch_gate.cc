@@ -47,8 +47,12 @@ struct StaleAnswer<ForwardedRequest> {
   using Type = ForwardedReply;
 };
 template <>
-struct StaleAnswer<UpdatesAnnounced> {
-  using Type = UpdatesAcknowledged;
+struct StaleAnswer<PermitWanted> {
+  using Type = PermitGiven;
+};
+template <>
+struct StaleAnswer<PermitsReset> {
+  using Type = PermitGiven;
 };
 template <>
 struct StaleAnswer<RegisterPrepare> {

@@ -14,13 +14,10 @@ bool is_read(const PeerMessage& message) {
          std::holds_alternative<IndexRead>(message);
 }
 
-// Such a copy must not promise, vote or propose either.
-bool is_for_register(const PeerMessage& message, const RingDescription& ring) {
-  const auto* forwarded = std::get_if<ForwardedRequest>(&message);
-  if (const auto* put = forwarded == nullptr ? nullptr : std::get_if<ClientPut>(&forwarded->body.body)) {
-    const BucketDescription* bucket = ring.find_bucket(put->bucket);
-    return put->step || (bucket != nullptr && bucket->is_consistent());
-  }
+// Such a copy must not promise, vote or stamp either. Nor does the node know yet which owners are up.
+bool needs_greetings(const PeerMessage& message) {
+  if (const auto* forwarded = std::get_if<ForwardedRequest>(&message))
+    return std::holds_alternative<ClientPut>(forwarded->body.body) && !forwarded->relay_to;
   return std::holds_alternative<RegisterPrepare>(message) ||
          std::holds_alternative<RegisterAccept>(message) || std::holds_alternative<RegisterRead>(message);
 }
@@ -56,7 +53,7 @@ void PeerTraffic::on_message(NodeId from, EpochGate::RingOrder theirs, PeerMessa
   if (!serves_reads_ && is_read(message))
     return gate_.refuse(from, life_.ring(), message,
                         unavailable("is starting and has not heard from all members yet"));
-  if (!serves_reads_ && is_for_register(message, life_.ring().description())) {
+  if (!serves_reads_ && needs_greetings(message)) {
     return gate_.refuse(from, life_.ring(), message,
                         unavailable("an owner is starting and has not heard from all members yet")
                             .with_reason(StatusReason::kCannotPropose));

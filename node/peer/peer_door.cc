@@ -34,7 +34,7 @@ struct SpeakerOf {
   std::optional<NodeId> operator()(const ReplicaGetReply& reply) const { return reply.replica; }
   std::optional<NodeId> operator()(const ReplicaScanReply& reply) const { return reply.replica; }
   std::optional<NodeId> operator()(const RegisterPromise& promise) const { return promise.replica; }
-  std::optional<NodeId> operator()(const UpdatesAcknowledged& ack) const { return ack.replica; }
+  std::optional<NodeId> operator()(const PermitGiven& ack) const { return ack.replica; }
   std::optional<NodeId> operator()(const RegisterVote& vote) const { return vote.replica; }
   std::optional<NodeId> operator()(const RegisterReadReply& reply) const { return reply.replica; }
   template <class Message>

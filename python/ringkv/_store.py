@@ -186,7 +186,7 @@ class Store(Addresses):
 
         In a consistent bucket, the write fails if another one has come after the read. modify then makes a random pause
         and runs the function again. It raises ConditionFailedError at the timeout, or after `attempts` runs if you set
-        that. In other buckets the function runs at most once, and a concurrent write stays as a sibling.
+        that. In a bucket with siblings, that happens only after an update, and a concurrent put stays as a sibling.
         """
         options = _request(bucket=bucket, r=r, w=w, durability=durability, primary=primary, ttl=ttl, attempts=attempts,
                            scope=scope, timeout=timeout)

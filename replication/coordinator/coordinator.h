@@ -44,6 +44,8 @@ class Coordinator final : public ProtocolCore {
         scans_(environment_, std::bind_front(&Coordinator::get_chosen_version, this)),
         forwards_(environment_) {}
 
+  // Call this before the first request of a boot. The node may have missed writes, and news of updates.
+  void on_start(Time now) { puts_.on_start(now); }
   // Call this before the first request for a consistent bucket. The service shares the environment.
   void set_registers(RegisterService& registers) { registers_ = &registers; }
   void set_atomic_writes(AtomicService& atomic_writes) { atomic_writes_ = &atomic_writes; }
@@ -108,12 +110,13 @@ class Coordinator final : public ProtocolCore {
   void on(NodeId from, const ForwardProbe& probe, Moment moment, MessageOutbox& outbox) {
     forwards_.on(from, probe, moment.now, outbox);
   }
-  void on(NodeId from, const UpdatesAnnounced& announced, Moment, MessageOutbox& outbox) {
-    puts_.on(from, announced, outbox);
+  void on(NodeId from, const PermitWanted& wanted, Moment moment, MessageOutbox& outbox) {
+    puts_.on(from, wanted, moment, outbox);
   }
-  void on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox) {
-    puts_.on(acknowledged, moment, outbox);
+  void on(NodeId from, const PermitsReset& reset, Moment moment, MessageOutbox& outbox) {
+    puts_.on(from, reset, moment, outbox);
   }
+  void on(const PermitGiven& given, Moment moment, MessageOutbox& outbox) { puts_.on(given, moment, outbox); }
 
   void on(PutStamped stamped, Moment moment, MessageOutbox& outbox);
   void on(const StampPutAck& ack, Moment moment, MessageOutbox& outbox);
@@ -135,6 +138,7 @@ class Coordinator final : public ProtocolCore {
   RequestStatistics& statistics() { return environment_.statistics; }
   const RequestStatistics& statistics() const { return environment_.statistics; }
   const HotKeys& hot_keys() const { return hot_keys_; }
+  bool writes_former_keys() const { return puts_.writes_former_keys(); }
   bool has_forwarded_to(NodeId node) const { return forwards_.awaits(node); }
   Forwards::Backlog stalled_forwards(Time now, Duration patience) const {
     return forwards_.stalled(now, patience);

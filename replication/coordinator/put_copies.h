@@ -8,8 +8,8 @@
 // the coordinator does; that fills no slot, since its own copy is one already. Nobody stands in for the
 // coordinator itself: its copy is on its way to its disk.
 //
-// Reads don't see hints. Until the put has waited for half of its timeout, a hint therefore fills no slot of an
-// owner that is only slow, and none at all while the owners that may still answer are enough.
+// Reads don't see hints. Until the put has waited for half of its timeout, a hint therefore fills no slot of
+// an owner that is only slow, and none at all while the owners that may still answer are enough.
 //
 // A stand-in is always in its owner's site. A local put has a slot for every owner too, but only those of its
 // site count.

@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "replication/coordinator/owner_failures.h"
+#include "replication/coordinator/permits.h"
 #include "replication/coordinator/put_copies.h"
 #include "replication/coordinator/request_statistics.h"
+#include "replication/coordinator/stamp_draft.h"
 #include "replication/protocol/messages.h"
 #include "replication/protocol/quorum.h"
 #include "replication/protocol/request_scope.h"
@@ -35,11 +37,22 @@ class PutRequest {
     RequestKind counted_as = RequestKind::kPut;
     uint64_t api_token = 0;  // the operation's
     RequestScope scope = {};
-    bool is_run = false;         // `key` and `place` are then those of its first key.
-    bool needs_read = false;     // Other writes go on even if their read fails.
-    bool is_of_restore = false;  // See replication/coordinator/restore_rules.h.
+    bool is_run = false;          // `key` and `place` are then those of its first key.
+    bool reads_versions = false;  // Other writes read only if this node may lack some.
+    bool is_of_restore = false;   // See replication/coordinator/restore_rules.h.
+
+    // Other writes go on even if their read fails.
+    bool needs_read() const { return reads_versions && !is_of_restore; }
   };
 
+  // It waits for permits, and is no update. An update waits in its own stage.
+  struct Waiting {
+    StampDraft draft;
+  };
+  // It has its client's context, and waits for a read that Gets makes, because this node may lack an update.
+  struct Checking {
+    StampPut stamp;
+  };
   // It asks owners what there is to replace; nothing has been stamped.
   struct Reading {
     StampPut stamp;
@@ -54,9 +67,7 @@ class PutRequest {
 
     StampPut stamp;
     StampUpdate update;
-    bool is_only_owner = false;  // It needs no read.
     Role role = Role::kOnItsOwn;
-    bool is_announcing = false;  // The read has not begun (replication/coordinator/updated_buckets.h).
   };
   // The own replica has been asked, and may have stamped it.
   struct Stamping {};
@@ -69,7 +80,7 @@ class PutRequest {
     bool answered = false;        // it lingers for its slow owners
     bool leaves_version = false;  // An owner holds a version that the run has not replaced.
   };
-  using Stage = std::variant<Stamping, Reading, Updating, Replicating>;
+  using Stage = std::variant<Stamping, Waiting, Checking, Reading, Updating, Replicating>;
 
   PutRequest(Requester requester, Asked&& asked, Time started)
       : asked_(std::move(asked)),
@@ -88,7 +99,7 @@ class PutRequest {
   bool may_be_written() const {
     if (const auto* updating = std::get_if<Updating>(&stage_))
       return updating->role == Updating::Role::kRidesStamped;
-    return !std::holds_alternative<Reading>(stage_);
+    return std::holds_alternative<Stamping>(stage_) || std::holds_alternative<Replicating>(stage_);
   }
   bool is_answered() const {
     const auto* replicating = std::get_if<Replicating>(&stage_);
@@ -125,9 +136,8 @@ class PutRequest {
   // No step waits beyond this time for something that the write can do without.
   Time half_time() const { return half_time_; }
 
-  // It was under way when this node learned that its bucket takes updates.
-  void mark_as_earlier() { is_earlier_ = true; }
-  bool take_earlier_mark() { return std::exchange(is_earlier_, false); }
+  // It is set from the moment at which the write has its permits until its answer. A rider has none.
+  Permits::WriteNumber& write_number() { return write_number_; }
 
   // Some of them may have ended by their deadlines.
   const std::vector<RequestNumber>& riders() const { return riders_; }
@@ -152,8 +162,8 @@ class PutRequest {
   OwnerFailures failures_;
   std::unique_ptr<ClientPut> original_;
   std::string outcome_;
+  Permits::WriteNumber write_number_ = 0;
   bool unchanged_ = false;
-  bool is_earlier_ = false;
   bool is_awaited_ = false;
   bool is_unconfirmed_ = false;
 };

@@ -11,10 +11,13 @@
 #include "replication/coordinator/answers.h"
 #include "replication/coordinator/restore_rules.h"
 #include "replication/protocol/owner_at_fault.h"
+#include "storage/typed/renewed_values.h"
 
 namespace ringkv {
 namespace {
 
+using Waiting = PutRequest::Waiting;
+using Checking = PutRequest::Checking;
 using Reading = PutRequest::Reading;
 using Updating = PutRequest::Updating;
 using Stamping = PutRequest::Stamping;
@@ -22,11 +25,6 @@ using Replicating = PutRequest::Replicating;
 
 bool reads_versions(const ClientPut& put) {
   return put.read_first || put.traits().read_first == ReadFirst::kVersions;
-}
-
-bool is_announcing(const PutRequest& put) {
-  const auto* updating = std::get_if<Updating>(&put.stage());
-  return updating != nullptr && updating->is_announcing;
 }
 
 // Such an update either reads later, or is part of its carrier.
@@ -98,72 +96,145 @@ void Puts::start(const Arrival& arrival, ClientPut&& put, const BucketDescriptio
                                   .api_token = put.token,
                                   .scope = scope,
                                   .is_run = put.is_run(),
-                                  .needs_read = reads_versions(put) && !put.is_of_restore(),
+                                  .reads_versions = reads_versions(put),
                                   .is_of_restore = put.is_of_restore()},
                 arrival.now);
   puts_.at(request).original() = std::move(original);
   wake_at(request, arrival.deadline);
   enter_operation(request);
 
-  // A key's only replica knows all that there is. A site's only one must be read, because it may be catching
-  // up.
-  const bool alone = view.ring().read_list(targets->partition).size() == 1 &&
-                     targets->lists.present.size() == 1 && targets->lists.next.empty();
   const Moment moment{arrival.now, arrival.wall_now};
-  if (put.is_run()) return stamp_run(request, std::move(draft->run), moment, outbox);
-  if (draft->update) return start_update(request, *std::move(draft), alone, moment, outbox);
-  if (!alone && !put.context &&
-      (reads_versions(put) || may_lack_writes(*targets, scope.default_w(bucket), arrival.now)))
-    return read_first(request, std::move(draft->stamp), moment, outbox);
-  stamp(request, std::move(draft->stamp), moment, outbox);
+  if (draft->update) return start_update(request, *std::move(draft), moment, outbox);
+  if (take_permits(request, moment, outbox)) return begin_put(request, *std::move(draft), moment, outbox);
+  puts_.at(request).stage() = Waiting{*std::move(draft)};
 }
 
-// `w` is the bucket's default.
-bool Puts::may_lack_writes(const WriteTargets& targets, uint32_t w, Time now) const {
-  if (planted(Plant::kStampBehindBlindly)) return false;
-  const std::vector<NodeId>& owners = targets.lists.present;
-  return !environment_.settings.replica->is_complete(targets.partition) ||
-         environment_.gaps.may_lack_writes(owners, *quorum_for("w", 0, w, owners.size()), now);
-}
-
-void Puts::on(NodeId from, const UpdatesAnnounced& announced, MessageOutbox& outbox) {
-  if (environment_.view.ring().description().find_stored_bucket(announced.bucket) == nullptr) return;
-  if (!takes_updates(announced.bucket)) {
-    size_t earlier_writes = 0;
-    for (const RequestNumber request : puts_.numbers()) {
-      PutRequest& put = puts_.at(request);
-      if (put.asked().bucket != announced.bucket || put.is_answered() || is_announcing(put) ||
-          waits_or_rides(put))
-        continue;
-      put.mark_as_earlier();
-      ++earlier_writes;
-    }
-    updated_buckets_.add(announced.bucket, earlier_writes);
-  }
-  updated_buckets_.on(from, announced, outbox);
-}
-
-void Puts::on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox) {
-  updated_buckets_.on(acknowledged);
-  resume_updates(moment, outbox);
-}
-
-void Puts::resume_updates(Moment moment, MessageOutbox& outbox) {
-  for (const RequestNumber request : puts_.numbers()) {
-    if (puts_.contains(request) && is_announcing(puts_.at(request))) read_for_update(request, moment, outbox);
-  }
-}
-
-void Puts::note_end(PutRequest& put, MessageOutbox& outbox) {
-  environment_.held_bytes -= put.asked().held_bytes;
-  if (put.take_earlier_mark()) updated_buckets_.on_earlier_write_ended(put.asked().bucket, outbox);
-}
-
-void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
-                        MessageOutbox& outbox) {
+bool Puts::take_permits(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest& put = puts_.at(request);
-  auto& updating =
-      put.stage().emplace<Updating>(Updating{std::move(draft.stamp), *std::move(draft.update), alone});
+  const PutRequest::Asked& asked = put.asked();
+  CHECK(put.write_number() == 0);
+  const Permits::Wait wait =
+      permits_.ask_for(asked.bucket, asked.place.partition, asked.scope.site, moment.now, outbox);
+  const Time patient_until = std::max(put.half_time(), put.started() + kPermitPatienceMin);
+  const bool is_patient = moment.now < patient_until;
+  if (wait == Permits::Wait::kEarlierWrites || (wait == Permits::Wait::kSilentOwner && is_patient)) {
+    if (waiting_.insert(request).second && is_patient) puts_.wake_by(request, patient_until);
+    return false;
+  }
+  put.write_number() = permits_.begin_write();
+  return true;
+}
+
+void Puts::begin(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  if (fails_for_its_bucket(request, moment, outbox) || fails_for_its_owners(request, moment, outbox)) return;
+  PutRequest& put = puts_.at(request);
+  if (moment.now >= put.asked().deadline) return expire(request, moment, outbox);
+  auto* waiting = std::get_if<Waiting>(&put.stage());
+  if (waiting == nullptr) return begin_update(request, moment, outbox);
+  if (!take_permits(request, moment, outbox)) return;
+  StampDraft draft = std::move(waiting->draft);
+  begin_put(request, std::move(draft), moment, outbox);
+}
+
+// The writes begin in the order in which they came.
+void Puts::resume_waiting(Moment moment, MessageOutbox& outbox) {
+  for (const RequestNumber request : std::exchange(waiting_, {})) {
+    if (puts_.contains(request)) begin(request, moment, outbox);
+  }
+}
+
+bool Puts::begins_anew(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  if (!permits_.was_interrupted(put.write_number(), moment.now)) return false;
+  permits_.end_write(std::exchange(put.write_number(), 0), moment.now, outbox);
+  if (auto* reading = std::get_if<Reading>(&put.stage())) put.stage() = Waiting{{std::move(reading->stamp)}};
+  if (auto* checking = std::get_if<Checking>(&put.stage()))
+    put.stage() = Waiting{{std::move(checking->stamp)}};
+  begin(request, moment, outbox);
+  return true;
+}
+
+void Puts::begin_put(RequestNumber request, StampDraft&& draft, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  const PutRequest::Asked& asked = put.asked();
+  if (asked.is_run) return stamp_run(request, std::move(draft.run), moment, outbox);
+  StampPut& stamp = draft.stamp;
+  if (!is_only_owner(asked.place.partition)) {
+    if (!stamp.context && (asked.reads_versions || may_lack_writes(asked, moment.now)))
+      return read_first(request, std::move(stamp), moment, outbox);
+    bool may_hide_update = stamp.has_client_context && stamp.conflict == Conflict::kSiblings;
+    if (planted(Plant::kCheckOnlyOwnCopy)) may_hide_update = false;
+    if (may_hide_update && may_lack_writes(asked, moment.now)) {
+      put.stage() = Checking{std::move(stamp)};
+      return read_record(request, put.half_time(), moment, outbox);
+    }
+  }
+  this->stamp(request, std::move(stamp), moment, outbox);
+}
+
+// A key's only replica knows all that there is. A site's only one must be read, because it may be catching
+// up.
+bool Puts::is_only_owner(Partition partition) const {
+  const Ring& ring = environment_.view.ring();
+  return ring.preference_list(partition).size() == 1 &&
+         std::ranges::equal(ring.preference_list(partition), ring.next_preference_list(partition));
+}
+
+bool Puts::may_lack_writes(const PutRequest::Asked& asked, Time now) const {
+  if (planted(Plant::kStampBehindBlindly)) return false;
+  const RingView& view = environment_.view;
+  const std::vector<NodeId> owners = view.owners_of(asked.place.partition, asked.scope.site);
+  if (owners.empty() || !environment_.settings.replica->is_complete(asked.place.partition)) return true;
+  const BucketDescription* bucket = view.ring().description().find_stored_bucket(asked.bucket);
+  CHECK(bucket != nullptr);  // or the put has failed for it
+  const uint32_t w = *quorum_for("w", 0, asked.scope.default_w(*bucket), owners.size());
+  return environment_.gaps.may_lack_writes(owners, w, now);
+}
+
+template <class Counts>
+Permits::Writes Puts::begun_writes(Counts counts) const {
+  Permits::Writes writes;
+  for (const RequestNumber request : puts_.numbers()) {
+    PutRequest& put = puts_.at(request);
+    if (put.write_number() != 0 && counts(put.asked().bucket)) writes.insert(put.write_number());
+  }
+  return writes;
+}
+
+void Puts::on(NodeId from, const PermitWanted& wanted, Moment moment, MessageOutbox& outbox) {
+  const auto is_its = [&wanted](const std::string& bucket) { return bucket == wanted.bucket; };
+  permits_.on(from, wanted, begun_writes(is_its), moment.now, outbox);
+}
+
+void Puts::on(NodeId from, const PermitsReset& reset, Moment moment, MessageOutbox& outbox) {
+  permits_.on(from, reset, begun_writes(std::bind_front(&Puts::takes_updates, this)), moment.now, outbox);
+}
+
+void Puts::on(const PermitGiven& given, Moment moment, MessageOutbox& outbox) {
+  // The earlier owner's last writes may have been acknowledged without this node.
+  if (permits_.on(given, moment.now, outbox)) environment_.gaps.note_gap(given.replica, moment.now);
+  if (given.status.ok()) resume_waiting(moment, outbox);
+}
+
+bool Puts::writes_former_keys() const {
+  const RingView& view = environment_.view;
+  if (!view.ring().description().change) return false;
+  return std::ranges::any_of(puts_.numbers(), [&](RequestNumber request) {
+    const PutRequest& put = puts_.at(request);
+    return !put.is_answered() &&
+           !std::ranges::contains(view.owners_of(put.asked().place.partition), view.self());
+  });
+}
+
+void Puts::note_end(PutRequest& put, Time now, MessageOutbox& outbox) {
+  environment_.held_bytes -= put.asked().held_bytes;
+  if (put.write_number() != 0) permits_.end_write(std::exchange(put.write_number(), 0), now, outbox);
+}
+
+void Puts::start_update(RequestNumber request, StampDraft draft, Moment moment, MessageOutbox& outbox) {
+  PutRequest& put = puts_.at(request);
+  permits_.note_update(put.asked().bucket);
+  auto& updating = put.stage().emplace<Updating>(Updating{std::move(draft.stamp), *std::move(draft.update)});
   if (!SharedStamps::may_share(updating.update)) return begin_update(request, moment, outbox);
   if (shared_stamps_.wait(put.asked().place.identity, request)) {
     updating.role = Updating::Role::kWaits;
@@ -176,10 +247,11 @@ void Puts::start_update(RequestNumber request, StampDraft draft, bool alone, Mom
 }
 
 void Puts::begin_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  auto& updating = std::get<Updating>(puts_.at(request).stage());
-  updating.role = Updating::Role::kOnItsOwn;
-  if (!updating.is_only_owner) return read_for_update(request, moment, outbox);
-  stamp_update(request, moment, outbox);
+  PutRequest& put = puts_.at(request);
+  std::get<Updating>(put.stage()).role = Updating::Role::kOnItsOwn;
+  if (!take_permits(request, moment, outbox)) return;
+  if (is_only_owner(put.asked().place.partition)) return stamp_update(request, moment, outbox);
+  read_record(request, put.asked().deadline, moment, outbox);
 }
 
 void Puts::begin_waiting_updates(const std::vector<std::vector<RequestNumber>>& lists, Moment moment,
@@ -249,24 +321,15 @@ void Puts::enter_operation(RequestNumber request) {
   }
 }
 
-void Puts::read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  PutRequest& put = puts_.at(request);
-  const PutRequest::Asked& asked = put.asked();
-  const std::vector<NodeId> owners = environment_.view.owners_of(asked.place.partition, asked.scope.site);
-  const Time reads_at =
-      std::min(updated_buckets_.announce(asked.bucket, owners, moment.now, outbox), put.half_time());
-  std::get<Updating>(put.stage()).is_announcing = moment.now < reads_at;
-  if (moment.now < reads_at) {
-    puts_.wake_by(request, reads_at);  // Any earlier alarm leads here again.
-    return;
-  }
+void Puts::read_record(RequestNumber request, Time deadline, Moment moment, MessageOutbox& outbox) {
+  const PutRequest::Asked& asked = puts_.at(request).asked();
   gets_.start({},
               {.purpose = ForUpdate{request},
                .bucket = asked.bucket,
                .key = asked.key,
                .place = asked.place,
                .conflict = asked.conflict,
-               .deadline = asked.deadline,
+               .deadline = deadline,
                .scope = asked.scope},
               moment, outbox);
 }
@@ -275,22 +338,34 @@ void Puts::on_read(RequestNumber update, Result<Record> read, bool confirmed, Mo
                    MessageOutbox& outbox) {
   auto* const at = puts_.find(update);
   if (at == nullptr || fails_for_its_bucket(update, moment, outbox)) return;
+  if (fails_for_its_owners(update, moment, outbox) || begins_anew(update, moment, outbox)) return;
+  if (std::holds_alternative<Checking>(at->stage())) return stamp_after_check(update, read, moment, outbox);
   if (read.ok() && moment.now >= at->asked().deadline)
     read = unavailable(cat("key ", display_key(at->asked().key), ": timed out while it was read"));
   if (!read.ok()) {
     const Status why(read.status().code(), cat(read.status().message(), "; nothing was written"));
     return finish(update, refusal(why), moment, outbox);
   }
-  const std::vector<NodeId> owners = environment_.view.owners_of(at->asked().place.partition);
-  if (std::find(owners.begin(), owners.end(), environment_.settings.self) == owners.end())
-    return finish(update, refusal(unavailable("the ring has changed and nothing was written: try again")),
-                  moment, outbox);
   auto& updating = std::get<Updating>(at->stage());
   // The replica checks this context as it does that of a put that has read first.
   updating.stamp.context = CausalContext{read->context.vector};
   updating.update.read = *std::move(read);
   updating.update.confirmed = confirmed;
   stamp_update(update, moment, outbox);
+}
+
+// The replica checks its own copy too, so the write goes on even if the read has failed.
+void Puts::stamp_after_check(RequestNumber request, const Result<Record>& read, Moment moment,
+                             MessageOutbox& outbox) {
+  StampPut stamp = std::move(std::get<Checking>(puts_.at(request).stage()).stamp);
+  if (read.ok()) {
+    CausalContext context = *stamp.context;
+    context.vector.read_marks_by(environment_.settings.retired);
+    if (Status status = check_hides_no_update(stamp.key, context, *read, milliseconds(moment.wall_now));
+        !status.ok())
+      return finish(request, refusal(std::move(status)), moment, outbox);
+  }
+  this->stamp(request, std::move(stamp), moment, outbox);
 }
 
 // Only contexts are wanted, so digests do.
@@ -304,7 +379,7 @@ void Puts::read_first(RequestNumber request, StampPut stamp, Moment moment, Mess
   CHECK(bucket != nullptr);  // or the put has failed for it
   const Result<uint32_t> read_quorum = quorum_for("r", 0, scope.default_r(*bucket), owners.size());
   put.stage() = Reading{std::move(stamp), Quorum(owners, *read_quorum), {}};
-  if (!put.asked().needs_read) wake_at(request, put.half_time());
+  if (!put.asked().needs_read()) wake_at(request, put.half_time());
   if (put.asked().is_of_restore) wake_when_patience_ends(request, put.started());
   for (const NodeId owner : owners) {
     if (view.is_reachable(owner)) {
@@ -337,13 +412,14 @@ void Puts::stamp(RequestNumber request, StampPut&& stamp, Moment moment, Message
 
 void Puts::stamp_run(RequestNumber request, std::vector<StampPut> stamps, Moment moment,
                      MessageOutbox& outbox) {
+  puts_.at(request).stage() = Stamping();
   outbox.apart(
       [&] { environment_.settings.replica->on(StampRun{request, std::move(stamps)}, moment, outbox); });
 }
 
 void Puts::return_for_typed_value(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   PutRequest put = puts_.take(request);
-  note_end(put, outbox);
+  note_end(put, moment.now, outbox);
   ReturnedPut returned{.requesters = put.requesters(),
                        .put = std::move(*put.original()),
                        .deadline = put.asked().deadline,
@@ -411,7 +487,7 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
     return stamp_after_read(request, moment, outbox);
   }
   const bool gives_up_read =
-      !put.asked().needs_read && (!answers.possible() || moment.now >= put.half_time());
+      !put.asked().needs_read() && (!answers.possible() || moment.now >= put.half_time());
   if (!answers.possible() && !gives_up_read) {
     return finish(request,
                   refusal(unavailable(cat(
@@ -424,6 +500,7 @@ void Puts::advance_reading(RequestNumber request, Moment moment, MessageOutbox& 
 }
 
 void Puts::stamp_after_read(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  if (begins_anew(request, moment, outbox)) return;
   PutRequest& put = puts_.at(request);
   auto& reading = std::get<Reading>(put.stage());
   if (reading.has_seen_typed && put.original() != nullptr)
@@ -433,7 +510,7 @@ void Puts::stamp_after_read(RequestNumber request, Moment moment, MessageOutbox&
   // An update that has come after the read has written the old value anew, which would survive as a sibling.
   bool may_miss_update = takes_updates(put.asked().bucket);
   if (planted(Plant::kKeepUnreadUpdate)) may_miss_update = false;
-  const bool replaces_own_copy = may_miss_update || !put.asked().needs_read;
+  const bool replaces_own_copy = may_miss_update || !put.asked().needs_read();
   if (replaces_own_copy) {
     stamp.seen = std::move(reading.held);
   } else {
@@ -448,7 +525,7 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, Mes
   PutRequest& put = puts_.at(request);
   const bool applied = reply.status.ok() && !put.is_unchanged();
   if (put.requesters().empty()) {
-    note_end(put, outbox);
+    note_end(put, moment.now, outbox);
     answer_riders(put, reply, moment, outbox);
   } else {
     answer(put, put, std::move(reply), moment.now, outbox);
@@ -464,7 +541,7 @@ void Puts::finish(RequestNumber request, ClientReply&& reply, Moment moment, Mes
 
 void Puts::answer(PutRequest& put, const PutRequest& doer, ClientReply&& reply, Time now,
                   MessageOutbox& outbox) {
-  note_end(put, outbox);
+  note_end(put, now, outbox);
   environment_.statistics.count(put.asked().counted_as, reply.status, now - put.started());
   if (put.asked().operation) {
     environment_.operations.decide({put.asked().operation, put.asked().api_token}, outcome_of(reply.status),
@@ -525,6 +602,7 @@ void Puts::wake_when_patience_ends(RequestNumber request, Time asked_at) {
 }
 
 void Puts::tick(Moment moment, MessageOutbox& outbox) {
+  if (permits_.tick(moment.now, outbox)) resume_waiting(moment, outbox);
   for (const RequestNumber request : puts_.take_due(moment.now)) wake(request, moment, outbox);
 }
 
@@ -535,6 +613,7 @@ void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   for (const Time time : std::exchange(at->later_alarms(), {})) {
     if (time > moment.now) wake_at(request, time);
   }
+  if (waiting_.erase(request) > 0) return begin(request, moment, outbox);
   if (std::holds_alternative<Updating>(at->stage())) return wake_update(request, moment, outbox);
   if (moment.now < at->asked().deadline) return advance(request, moment, outbox);
   if (at->is_answered()) return end_lingering(request);
@@ -544,24 +623,26 @@ void Puts::wake(RequestNumber request, Moment moment, MessageOutbox& outbox) {
 // An update that reads on its own needs nothing here, because its read ends by the same deadline.
 void Puts::wake_update(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   const PutRequest& put = puts_.at(request);
-  if (is_announcing(put)) return read_for_update(request, moment, outbox);
   if (std::get<Updating>(put.stage()).role == Updating::Role::kWaits)
     return begin_waiting_updates(shared_stamps_.take_waiting(put.asked().place.identity), moment, outbox);
-  if (!waits_or_rides(put) || moment.now < put.asked().deadline) return;
-  if (put.may_be_written()) return expire(request, moment, outbox);
-  finish(request,
-         refusal(unavailable(cat("key ", display_key(put.asked().key),
-                                 ": timed out while it was read; nothing was written"))),
-         moment, outbox);
+  if (waits_or_rides(put) && moment.now >= put.asked().deadline) expire(request, moment, outbox);
 }
 
 void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
-  const PutRequest& put = puts_.at(request);
+  PutRequest& put = puts_.at(request);
   if (put.may_be_written()) {
     return finish(request, unknown_outcome(put, "timed out before enough owners acknowledged it"), moment,
                   outbox);
   }
-  const Quorum& answers = std::get<Reading>(put.stage()).answers;
+  const auto* reading = std::get_if<Reading>(&put.stage());
+  if (reading == nullptr) {
+    const bool awaits_permit = put.write_number() == 0 && !waits_or_rides(put);
+    const Status why = unavailable(cat("key ", display_key(put.asked().key), ": timed out while it ",
+                                       awaits_permit ? "waited for another owner's writes" : "was read",
+                                       "; nothing was written"));
+    return finish(request, refusal(why), moment, outbox);
+  }
+  const Quorum& answers = reading->answers;
   finish(request,
          refusal(unavailable(cat("key ", display_key(put.asked().key), ": timed out with ",
                                  answers.succeeded().size(), " of ", answers.needed(),
@@ -570,25 +651,24 @@ void Puts::expire(RequestNumber request, Moment moment, MessageOutbox& outbox) {
          moment, outbox);
 }
 
+void Puts::on_start(Time now) {
+  environment_.gaps.note_gap(environment_.settings.self, now);
+  permits_.reset();
+}
+
 void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
-  const RingView& view = environment_.view;
-  updated_buckets_.on_ring();
-  for (const RequestNumber request : puts_.numbers()) {
-    if (auto* updating = std::get_if<Updating>(&puts_.at(request).stage())) updating->is_only_owner = false;
-  }
+  // The last writes of the keys' former first owners may have been acknowledged without this node.
+  if (permits_.on_ring(moment.now, outbox))
+    environment_.gaps.note_gap(environment_.settings.self, moment.now);
   for (const RequestNumber old : puts_.numbers()) {
     if (!puts_.contains(old)) continue;
-    // What is being stamped is this node's own affair; it goes out by the ring of the moment when it is.
-    if (std::holds_alternative<Stamping>(puts_.at(old).stage())) continue;
-    if (std::holds_alternative<Updating>(puts_.at(old).stage())) continue;  // its read begins anew by itself
+    // A read that Gets makes begins anew by itself. What is being stamped goes out by the ring of that
+    // moment.
+    const PutRequest::Stage& stage = puts_.at(old).stage();
+    const bool is_reading = std::holds_alternative<Reading>(stage);
+    if (!is_reading && !std::holds_alternative<Replicating>(stage)) continue;
     if (fails_for_its_bucket(old, moment, outbox)) continue;
-    const std::vector<NodeId> owners = view.owners_of(puts_.at(old).asked().place.partition);
-    const bool is_owner = std::find(owners.begin(), owners.end(), view.self()) != owners.end();
-    if (!puts_.at(old).may_be_written() && !is_owner) {
-      finish(old, refusal(unavailable("the ring has changed and nothing was written: try again")), moment,
-             outbox);
-      continue;
-    }
+    if (is_reading && fails_for_its_owners(old, moment, outbox)) continue;
     const RequestNumber request = puts_.renumber(old, [this] { return environment_.numbers.next(); });
     enter_operation(request);
     PutRequest& put = puts_.at(request);
@@ -599,12 +679,13 @@ void Puts::on_ring(Moment moment, MessageOutbox& outbox) {
     }
     replicate_anew(request, moment, outbox);
   }
-  resume_updates(moment, outbox);
+  resume_waiting(moment, outbox);
 }
 
 void Puts::on_view(Moment moment, MessageOutbox& outbox) {
   const RingView& view = environment_.view;
   hint_delays_.on_view();
+  permits_.on_view(moment.now, outbox);
   for (const RequestNumber request : puts_.numbers()) {
     if (!puts_.contains(request)) continue;
     PutRequest& put = puts_.at(request);
@@ -620,17 +701,16 @@ void Puts::on_view(Moment moment, MessageOutbox& outbox) {
     for (const NodeId owner : given_up) put.failures().add(owner, "can't be reached");
     advance(request, moment, outbox);
   }
-  resume_updates(moment, outbox);
+  resume_waiting(moment, outbox);
 }
 
 void Puts::on_boot(NodeId node, Moment moment, MessageOutbox& outbox) {
-  updated_buckets_.on_boot(node);
-  resume_updates(moment, outbox);
+  permits_.on_boot(node);
+  resume_waiting(moment, outbox);
 }
 
 void Puts::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
-  updated_buckets_.on_link_restored(node);
-  resume_updates(moment, outbox);
+  permits_.on_link_restored(node, moment.now, outbox);
   for (const RequestNumber request : puts_.numbers()) {
     const PutRequest& put = puts_.at(request);
     if (const auto* reading = std::get_if<Reading>(&put.stage())) {
@@ -647,6 +727,7 @@ void Puts::on_link_restored(NodeId node, Moment moment, MessageOutbox& outbox) {
 
 void Puts::fail_all(const Status& why, Moment moment, MessageOutbox& outbox) {
   shared_stamps_.forget_waiting();
+  waiting_.clear();
   for (const RequestNumber request : puts_.numbers()) {
     if (puts_.contains(request)) fail(request, why.message(), moment, outbox);
   }
@@ -657,6 +738,15 @@ void Puts::fail(RequestNumber request, const std::string& why, Moment moment, Me
   if (put.is_answered()) return end_lingering(request);
   finish(request, put.may_be_written() ? unknown_outcome(put, why) : refusal(unavailable(why)), moment,
          outbox);
+}
+
+// A former owner finishes its writes, and the change of the ring waits for that. So this happens only if the
+// other members have gone on without this node.
+bool Puts::fails_for_its_owners(RequestNumber request, Moment moment, MessageOutbox& outbox) {
+  const Ring& ring = environment_.view.ring();
+  if (ring.is_owner(environment_.settings.self, puts_.at(request).asked().place.partition)) return false;
+  fail(request, "the ring has changed and nothing was written: try again", moment, outbox);
+  return true;
 }
 
 // The bucket may have been dropped, and a forced ring may stem from one that is older than the bucket.

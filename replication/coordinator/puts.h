@@ -7,8 +7,9 @@
 // its hint cancelled, so that slow nodes alone leave no hints behind. Bounded: a put that doesn't fit any
 // more has its hints kept at once, and is forgotten.
 //
-// An update first announces its bucket, and waits for a read of its key. From its stamp on it is a put like
-// any other. The updates of a busy key share those steps (replication/coordinator/shared_stamps.h).
+// A write begins once it has the other owners' permits (replication/coordinator/permits.h). An update then
+// waits for a read of its key. From its stamp on it is a put like any other. The updates of a busy key share
+// those steps (replication/coordinator/shared_stamps.h).
 //
 // A run of imports is one put too (docs/internals/runs.md). It leaves no hints and never lingers. Its answer
 // waits a while for all owners that can be reached. So does the read before a restore's single write.
@@ -16,19 +17,21 @@
 // Of a write there are three answers: ok; refused, before anything was stamped; unknown, afterwards.
 #pragma once
 
+#include <chrono>
 #include <functional>
+#include <set>
 #include <vector>
 
 #include "base/slot_table.h"
 #include "replication/coordinator/admission.h"
 #include "replication/coordinator/hint_delays.h"
+#include "replication/coordinator/permits.h"
 #include "replication/coordinator/put_request.h"
 #include "replication/coordinator/reads/gets.h"
 #include "replication/coordinator/request_environment.h"
 #include "replication/coordinator/returned_put.h"
 #include "replication/coordinator/shared_stamps.h"
 #include "replication/coordinator/stamp_draft.h"
-#include "replication/coordinator/updated_buckets.h"
 
 namespace ringkv {
 
@@ -36,6 +39,9 @@ class Puts {
  public:
   static constexpr size_t kLingeringMax = 10'000;
   static constexpr size_t kLingeringBytesMax = size_t{32} << 20;
+
+  // A write waits for a silent owner's permit for half of its timeout, but at least for this long.
+  static constexpr Duration kPermitPatienceMin = std::chrono::milliseconds(100);
 
   using OnReturned = std::function<void(const ReturnedPut&, Moment, MessageOutbox&)>;
 
@@ -49,9 +55,12 @@ class Puts {
              RequestScope scope, bool stamps_updates, MessageOutbox& outbox);
 
   // All writes of such a bucket belong to their keys' first owners. `bucket` is a stored name.
-  bool takes_updates(std::string_view bucket) const { return updated_buckets_.contains(bucket); }
-  void on(NodeId from, const UpdatesAnnounced& announced, MessageOutbox& outbox);
-  void on(const UpdatesAcknowledged& acknowledged, Moment moment, MessageOutbox& outbox);
+  bool takes_updates(std::string_view bucket) const { return permits_.takes_updates(bucket); }
+  void on(NodeId from, const PermitWanted& wanted, Moment moment, MessageOutbox& outbox);
+  void on(NodeId from, const PermitsReset& reset, Moment moment, MessageOutbox& outbox);
+  void on(const PermitGiven& given, Moment moment, MessageOutbox& outbox);
+  // See PeerState::writes_former_keys.
+  bool writes_former_keys() const;
 
   // False: not one of these.
   bool add_requester(RequestNumber request, const Requester& requester);
@@ -65,8 +74,9 @@ class Puts {
 
   // Looks at the puts whose deadline has come, or whose owners have been silent for too long.
   void tick(Moment moment, MessageOutbox& outbox);
-  Time tick_due_at() const { return puts_.none_due_before(); }
+  Time tick_due_at() const { return std::min(puts_.none_due_before(), permits_.tick_due_at()); }
 
+  void on_start(Time now);
   // By the new ring's lists, under new numbers: answers counted together are of one epoch.
   void on_ring(Moment moment, MessageOutbox& outbox);
   void on_view(Moment moment, MessageOutbox& outbox);
@@ -82,8 +92,16 @@ class Puts {
   void wake_at(RequestNumber request, Time time);
   void wake_when_patience_ends(RequestNumber request, Time asked_at);
   void wake(RequestNumber request, Moment moment, MessageOutbox& outbox);
-  void start_update(RequestNumber request, StampDraft draft, bool alone, Moment moment,
-                    MessageOutbox& outbox);
+  // Returns false if the write has to wait. begin() is then called again.
+  bool take_permits(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void begin(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  void resume_waiting(Moment moment, MessageOutbox& outbox);
+  // Returns true if the write begins anew, because this node has stood still since it began to read.
+  bool begins_anew(RequestNumber request, Moment moment, MessageOutbox& outbox);
+  template <class Counts>
+  Permits::Writes begun_writes(Counts counts) const;
+  void begin_put(RequestNumber request, StampDraft&& draft, Moment moment, MessageOutbox& outbox);
+  void start_update(RequestNumber request, StampDraft draft, Moment moment, MessageOutbox& outbox);
   void begin_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void begin_waiting_updates(const std::vector<std::vector<RequestNumber>>& lists, Moment moment,
                              MessageOutbox& outbox);
@@ -92,10 +110,12 @@ class Puts {
   void begin_riders_alone(RequestNumber carrier, Moment moment, MessageOutbox& outbox);
   void answer_riders(const PutRequest& carrier, const ClientReply& reply, Moment moment,
                      MessageOutbox& outbox);
-  void read_for_update(RequestNumber request, Moment moment, MessageOutbox& outbox);
-  void resume_updates(Moment moment, MessageOutbox& outbox);
-  bool may_lack_writes(const WriteTargets& targets, uint32_t w, Time now) const;
-  void note_end(PutRequest& put, MessageOutbox& outbox);
+  void read_record(RequestNumber request, Time deadline, Moment moment, MessageOutbox& outbox);
+  void stamp_after_check(RequestNumber request, const Result<Record>& read, Moment moment,
+                         MessageOutbox& outbox);
+  bool is_only_owner(Partition partition) const;
+  bool may_lack_writes(const PutRequest::Asked& asked, Time now) const;
+  void note_end(PutRequest& put, Time now, MessageOutbox& outbox);
   void read_first(RequestNumber request, StampPut stamp, Moment moment, MessageOutbox& outbox);
   void ask(NodeId owner, RequestNumber request, const PutRequest& put, MessageOutbox& outbox) const;
   void stamp(RequestNumber request, StampPut&& stamp, Moment moment, MessageOutbox& outbox);
@@ -126,6 +146,7 @@ class Puts {
   void advance_reading(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void stamp_after_read(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void fail(RequestNumber request, const std::string& why, Moment moment, MessageOutbox& outbox);
+  bool fails_for_its_owners(RequestNumber request, Moment moment, MessageOutbox& outbox);
   bool fails_for_its_bucket(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void expire(RequestNumber request, Moment moment, MessageOutbox& outbox);
   void finish(RequestNumber request, ClientReply&& reply, Moment moment, MessageOutbox& outbox);
@@ -139,8 +160,9 @@ class Puts {
   Gets& gets_;
   const OnReturned on_returned_;
   HintDelays hint_delays_{environment_.view, environment_.settings.hint_delay};
-  UpdatedBuckets updated_buckets_{environment_.view, environment_.numbers};
+  Permits permits_{environment_.view, environment_.numbers};
   SlotTable<PutRequest> puts_;
+  std::set<RequestNumber> waiting_;  // These wait for permits.
   SharedStamps shared_stamps_{puts_};
   size_t lingering_ = 0;  // of them
   size_t lingering_bytes_ = 0;

@@ -87,7 +87,6 @@ PutRequest SharedStamps::carrier_of(std::span<const RequestNumber> riders, Time 
     operations.insert(operations.end(), own.begin(), own.end());
     updating.update.parts.push_back(own.size());
     updating.update.bytes += rider.update.bytes;
-    updating.is_only_owner = updating.is_only_owner && rider.is_only_owner;
     updating.stamp.deadline = std::min(updating.stamp.deadline, rider.stamp.deadline);
     half_time = std::min(half_time, puts_.at(request).half_time());
     asked.deadline = std::max(asked.deadline, rider.stamp.deadline);

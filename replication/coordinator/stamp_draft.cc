@@ -21,6 +21,7 @@ Status with_key(const ClientPut& put, StatusCode code, std::string_view message)
 Status take_contexts(const ClientPut& put, KeyTag tag, StampPut& stamp) {
   if (put.context) {
     stamp.context = CausalContext();
+    stamp.has_client_context = put.is_delete() || std::holds_alternative<PutValue>(put.change);
     if (!put.context->empty()) {
       Result<CausalContext> context = decode_client_context(*put.context, tag);
       if (!context.ok()) return context.status();

@@ -92,8 +92,10 @@ struct StampPut {
   std::shared_ptr<const StampUpdate> update = {};
   std::shared_ptr<const WholeKey> imported = {};  // It takes the place of the kind, the value and the expiry.
   // The stamp is not made if the key holds a counter, hash or set, because another owner stamps its updates.
-  // That owner may not have announced them: release 0.7.0 never does, and an announcement can be lost.
+  // That owner may be unable to ask this one for a permit.
   bool declines_typed = false;
+  // The context is the client's own, so the stamp must pass check_hides_no_update().
+  bool has_client_context = false;
   bool had_unknown_mark = false;  // set by the replica, which has dropped it from the context
   bool ignore_size_limit = false;
   uint64_t run = 0;           // If it is part of a StampRun, the replica sets this to its ticket for the run.
@@ -219,7 +221,7 @@ struct ReplicaGet {
   // The coordinator asks again without this flag before it lets an unaudited floor overrule a version.
   bool may_skip_audit = false;
   // If these are set, the asker needs only their results, as of that time. The owner may answer with an
-  // excerpt. A member of release 0.7.0 skips them, and sends the record.
+  // excerpt.
   std::string reads = {};  // encoded like an update
   uint64_t now_ms = 0;
 };
@@ -276,7 +278,7 @@ struct ReplicaScan {
   uint32_t records_needed = 0;  // as in ScanStep
   SharedSelection selection = {};
   // If not zero, the owner answers with the counts of the keys that live at this time, in ms since 1970.
-  // `records_max` is then zero, so a member of release 0.7.0 answers with neither counts nor records.
+  // `records_max` is then zero.
   uint64_t counts_at_ms = 0;
 };
 
@@ -303,7 +305,6 @@ struct ReplicaScanReply {
   std::vector<Actor> closed;                // in order
   bool unaudited = false;                   // as in ReplicaGetReply
   uint64_t cut = 0;                         // The reply is from the pin of this cut.
-  bool selected = false;                    // The scan had a selection. Members of release 0.7.0 demand this.
   std::vector<Token> changed = {};          // as in ScanSlice
   std::vector<PartitionCount> counts = {};  // in order; only of the partitions that need no scan
   ByteArena arena = {};
@@ -314,8 +315,7 @@ struct ForwardedRequest {
   RequestNumber request = 0;
   ClientRequest body;  // its timeout is not sent: the deadline is
   Time deadline;
-  // If this is set, the receiver relays the write to that owner, which the sender can't reach. The receiver
-  // owns the key too, so a release that skips this field may stamp the write itself.
+  // If this is set, the receiver relays the write to that owner, which the sender can't reach.
   NodeId relay_to = {};
 };
 
@@ -324,21 +324,30 @@ struct ForwardedReply {
   ClientReply reply;
 };
 
-// ---- These three need kFirstOwnerFeature.
-
 // To an owner that has left forwarded writes unanswered. It returns the probe at once, as an answer.
 struct ForwardProbe {
   bool is_answer = false;
 };
 
-// To the owners of a key, before its first owner updates it (replication/coordinator/updated_buckets.h).
-struct UpdatesAnnounced {
+// ---- The handover between the owners of a key (replication/coordinator/permits.h)
+
+// The bucket takes updates, and the sender wants to stamp its keys.
+struct PermitWanted {
   RequestNumber request = 0;
   std::string bucket;
+  // The permit covers the keys for which the sender is a later owner than the receiver. A member of release
+  // 0.8.0 knows no permits. It only learns of the bucket, and waits for its earlier writes once.
+  bool is_later_owner = false;
 };
 
-// The owner now sends the bucket's writes to their first owners, and those that it had begun have ended.
-struct UpdatesAcknowledged {
+// The sender has been away, or has adopted other owners. It needs kThisReleaseFeature.
+struct PermitsReset {
+  RequestNumber request = 0;
+};
+
+// Answers both requests. If it is ok, the sender's earlier writes have been answered, and it needs a permit
+// for its next one. An error means that the sender is there, and can't say so yet.
+struct PermitGiven {
   RequestNumber request = 0;
   NodeId replica;
   Status status;
@@ -577,7 +586,7 @@ struct MessageKinds {
       RetiredBatches, Subscribe, SubscribeAck, Changed, WatchRead, WatchAnswer, RegisterPrepare,
       RegisterPromise, RegisterAccept, RegisterVote, RegisterRead, RegisterReadReply, RegisterStamp,
       RegisterStamped, RegisterRetire, RegisterBury, IntentOverdue, PinRequest, PinReply, IndexRead,
-      IndexReadReply, DiskJob, TransferPut, RunPut, ForwardProbe, UpdatesAnnounced, UpdatesAcknowledged>;
+      IndexReadReply, DiskJob, TransferPut, RunPut, ForwardProbe, PermitWanted, PermitsReset, PermitGiven>;
 };
 using Message = OneOf<MessageKinds>;
 extern template struct OneOf<MessageKinds>;

@@ -12,6 +12,7 @@
 #include "replication/replica/import_stamp.h"
 #include "replication/replica/update_stamp.h"
 #include "storage/record/storage_key.h"
+#include "storage/typed/renewed_values.h"
 
 namespace ringkv {
 namespace {
@@ -410,6 +411,10 @@ void Replica::apply(StampPut& put, const RecordHead& newest, const Record* held,
     return refuse(put, std::move(status), outbox);
   if (newest.context.vector.counter_of(life.actor) > life.counter) {
     return refuse(put, corruption("its record claims writes that this node has yet to make"), outbox);
+  }
+  if (put.has_client_context && held != nullptr) {
+    if (Status status = check_hides_no_update(put.key, *put.context, *held, wall_now / 1000); !status.ok())
+      return refuse(put, std::move(status), outbox);
   }
   Record current = held != nullptr ? *held : Record{newest.context, {}};
   PutStamped stamped{.request = put.request};

@@ -171,7 +171,6 @@ class Replica final : public OwnReplica, private KeyChanges {
     std::map<std::string, CausalContext> erased_meanwhile;  // by storage key: what was remembered of it
     LeafCheck leaf_check;                                   // only with floors that are audited
     std::vector<Mark> marks = {};                           // of each partition, noted before the walk
-    bool has_selection = false;
     ScanBounds bounds = {};
     bool may_skip_audit = false;
     bool unaudited = false;

@@ -380,7 +380,6 @@ void Replica::on(NodeId from, ReplicaScan scan, Moment moment, MessageOutbox& ou
   waiting.with_floors = scan.with_floors;
   waiting.bounds = scan.bounds;
   waiting.may_skip_audit = scan.may_skip_audit;
-  waiting.has_selection = scan.selection != nullptr;
   for (const Partition partition : scan.partitions)
     waiting.marks.push_back(store_.committed_marks()[partition]);
   if (scan.with_floors) note_floors(waiting);
@@ -494,7 +493,6 @@ void Replica::on(SliceRead read, MessageOutbox& outbox) {
   reply.status = std::move(read.status);
   reply.last = std::move(read.slice.last);
   reply.at_end = read.slice.at_end;
-  reply.selected = scan.has_selection;
   reply.changed = std::move(read.slice.changed);
   reply.arena = std::move(read.slice.arena);
   reply.entries.reserve(read.slice.records.size());

@@ -89,7 +89,9 @@ bool RingDriver::all_have_switched(const RingView& view, const StateOf& state_of
   };
   const std::vector<Member>& members = view.ring().description().members;
   const bool all_up = std::all_of(members.begin(), members.end(), [&](const Member& member) {
-    return !view.is_reachable(member.node) || has_switched(member.node);
+    if (!view.is_reachable(member.node)) return true;
+    // Once the change has ended, the new owners no longer wait for those writes.
+    return has_switched(member.node) && !state_of(member.node)->writes_former_keys;
   });
   return all_up && std::all_of(moving_lists_.begin(), moving_lists_.end(), [&](const auto& moving) {
            const std::vector<NodeId>& owners = moving.first;

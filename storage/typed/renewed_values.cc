@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/plants.h"
+#include "base/text.h"
 #include "storage/typed/typed_state.h"
 
 namespace ringkv {
@@ -52,6 +54,21 @@ bool has_seen_value(const CausalContext& context, const Version& version) {
   VersionVector writes = state->seen;
   for (const Share& share : state->cell.shares) writes.raise(share.first.actor, share.last_counter);
   return !writes.empty() && context.vector.covers(writes);
+}
+
+Status check_hides_no_update(std::string_view key, const CausalContext& context, const Record& record,
+                             uint64_t now_ms) {
+  const auto would_be_joined = [&](const Version& version) {
+    return is_live(version, now_ms) && !context.covers(version.dot) && !is_plain_value(version) &&
+           !has_seen_value(context, version);
+  };
+  if (planted(Plant::kPutHidesUpdate)) return {};
+  if (std::ranges::none_of(record.versions, would_be_joined)) return {};
+  return condition_failed(
+      cat("key ", display_key(key),
+          " has had an update that this context has not seen, so nothing was written; get "
+          "the key again"),
+      0);
 }
 
 std::vector<Dot> unnamed_origins(const Record& record, uint64_t now_ms) {

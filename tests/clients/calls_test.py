@@ -44,6 +44,28 @@ class Calls(TestCase):
         self.assertIn(db.values(**cart), ([b"bcd"], [b"cbd"]))
 
     @with_each(CLIENTS)
+    def test_a_context_hides_no_update(self, db):
+        where = {"key": b"counted", "bucket": f"{db.client}-siblings"}
+        db("put", value=b"5", **where)
+        stale = db("get", **where)["context"]
+        db("increment", amount="1", **where)
+        with self.assert_error("CONDITION_FAILED", outcome="failed"):
+            db("put", value=b"50", context=stale, **where)
+        with self.assert_error("CONDITION_FAILED", outcome="failed"):
+            db("delete", context=stale, **where)
+        self.assertEqual(db.values(**where), [b"6"])
+
+    @with_each(CLIENTS)
+    def test_modify_and_concurrent_appends_end_with_all_changes(self, db):
+        where = {"key": b"appended", "bucket": f"{db.client}-siblings"}
+        for _ in range(30):
+            calls = [db.start("modify", value=b"m", **where),
+                     db.start("update", operations=[{"op": "append", "value": b"a"}], **where)]
+            for call in calls:
+                call.result(WAIT_S)
+        self.assertEqual([bytes(sorted(value)) for value in db.values(**where)], [b"a" * 30 + b"m" * 30])
+
+    @with_each(CLIENTS)
     def test_a_bucket_and_a_prefix_are_counted(self, db):
         bucket = f"{db.client}-counted"
         done(self.nodes[0], "bucket", "create", bucket)

@@ -27,7 +27,9 @@ void expect_races_in_order(RaceMix mix, uint64_t first_seed) {
 
 TEST(Races, EndAsSomeOrderOfTheCallsWould) { expect_races_in_order(RaceMix::kAll, 1); }
 
-// These seeds catch the planted fault acknowledge-before-writes-end.
+TEST(Races, KeepTheirOrderThroughPlannedEvents) { expect_races_in_order(RaceMix::kUpdates, 21); }
+
+// These seeds catch the planted fault give-permit-early.
 TEST(Races, WithABucketsFirstUpdateEndAsSomeOrderWould) { expect_races_in_order(RaceMix::kFirstUpdates, 11); }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "tools/simulation/checkers/order_checker.h"
+#include "tools/simulation/planned_events.h"
 
 namespace ringkv::simulation {
 namespace {
@@ -14,22 +15,8 @@ constexpr Duration kLinkDelaysMax[] = {std::chrono::milliseconds(2), std::chrono
 constexpr Duration kDiskDelayMax = std::chrono::milliseconds(5);
 constexpr Duration kRestBeforeRacesMax = std::chrono::seconds(180);
 constexpr Duration kLookAtRest = std::chrono::milliseconds(100);
-// The last keys get their remaining calls within this time, even if some of them time out.
+// The last event ends, and the last keys get their remaining calls within this time, even if some time out.
 constexpr Duration kRacesEndWithin = std::chrono::seconds(90);
-
-bool is_ready_for_races(const SimulatedRing& ring) {
-  const auto is_ready = [&ring](const auto& node) {
-    if (!node->serving() || node->life()->wholeness().incomplete() > 0) return false;
-    const RingDescription& description = node->life()->ring().description();
-    const auto is_reached = [&](const auto& other) {
-      const Member* member = description.find_member(other->node());
-      return member != nullptr && member->status == MemberStatus::kNormal && node->can_reach(other->node());
-    };
-    return !description.change && !description.plan &&
-           std::all_of(ring.nodes().begin(), ring.nodes().end(), is_reached);
-  };
-  return ring.workload().ready() && std::all_of(ring.nodes().begin(), ring.nodes().end(), is_ready);
-}
 
 // A third of the links and disks are slow at a time. Without `random`, none is.
 void draw_speeds(SimulatedRing& ring, Random* random, Duration link_delay_max) {
@@ -52,22 +39,24 @@ Faults harmless_faults(const Faults& faults) {
   return {.reordered = faults.reordered, .cache_miss = faults.cache_miss};
 }
 
-void run_races(SimulatedRing& ring, Duration duration, uint64_t seed) {
+void run_races(SimulatedRing& ring, Duration duration, uint64_t seed, bool has_events) {
   const Time give_up_at = ring.now() + kRestBeforeRacesMax;
-  while (!is_ready_for_races(ring) && ring.now() < give_up_at && !ring.violation()) ring.pass(kLookAtRest);
-  if (!is_ready_for_races(ring)) return ring.note(Violation{"L5", "the new cluster doesn't come to rest"});
+  while (!is_cluster_at_rest(ring) && ring.now() < give_up_at && !ring.violation()) ring.pass(kLookAtRest);
+  if (!is_cluster_at_rest(ring)) return ring.note(Violation{"L5", "the new cluster doesn't come to rest"});
 
   SeededRandom random(hash_bytes(seed, "speeds"));
   const Duration link_delay_max = kLinkDelaysMax[random.below(std::size(kLinkDelaysMax))];
   RaceLoad& load = *ring.race_load();
   load.start();
+  PlannedEvents events(ring, seed);
   const Time stop_at = ring.now() + duration;
   while (!load.has_stopped() && ring.now() < stop_at + kRacesEndWithin && !ring.violation()) {
-    if (ring.now() >= stop_at) load.stop();
+    if (has_events) events.advance(/*may_begin=*/ring.now() < stop_at);
+    if (ring.now() >= stop_at && events.is_between_events()) load.stop();
     draw_speeds(ring, &random, link_delay_max);
     ring.pass(kSpeedsLast);
     ring.note(load.violation());
-    if (!is_ready_for_races(ring))
+    if (events.is_between_events() && !is_cluster_at_rest(ring))
       ring.note(Violation{"L7", "a node is missed or changes its role without a fault"});
   }
   if (!load.has_stopped()) ring.note(Violation{std::string(kOrderInvariant), "the racing calls don't end"});

@@ -69,11 +69,11 @@ void add_what_runs(CLI::App& app, SeedFlags& flags) {
   CLI::Option* races = app.add_flag(
       "--races", flags.races,
       "Puts, deletes, updates and scripts race on single keys, and must act as in some order. Messages and "
-      "disks are delayed, but nothing fails");
+      "disks are delayed, and nodes restart, leave and join as planned, but nothing fails");
   app.add_option(
          "--race-mix", flags.race_mix,
-         "Which calls race. first-updates: each bucket is left after its first updates. puts: there are "
-         "no updates. updates: there are no puts or deletes")
+         "Which calls race. first-updates: each bucket is left after its first updates, and the nodes "
+         "stay. puts: there are no updates. updates: there are no puts or deletes")
       ->check(CLI::IsMember({"all", "first-updates", "puts", "updates"}))
       ->capture_default_str()
       ->needs(races);

@@ -422,7 +422,7 @@ void SimulatedRing::add_race_load() {
     settings.nodes.push_back({node->client_addresses(), node->resp_address(), node->site()});
   settings.is_known_to_all = [this](const std::string& bucket) {
     return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
-      return node->serving() && node->life()->ring().description().find_bucket(bucket) != nullptr;
+      return !node->serving() || node->life()->ring().description().find_bucket(bucket) != nullptr;
     });
   };
   settings.owners_of = [this](const RacedKey& key) {
@@ -430,7 +430,8 @@ void SimulatedRing::add_race_load() {
     std::vector<size_t> owners;
     for (const uint16_t position : ring.preference_list(ring.partition(key.bucket, key.name))) {
       const auto is_it = [&](const auto& node) { return node->node() == ring.member(position).node; };
-      owners.push_back(std::find_if(nodes_.begin(), nodes_.end(), is_it) - nodes_.begin());
+      const auto owner = std::ranges::find_if(nodes_, is_it);
+      if (owner != nodes_.end()) owners.push_back(owner - nodes_.begin());
     }
     return owners;
   };

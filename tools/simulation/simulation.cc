@@ -79,13 +79,13 @@ SimulationResult simulate(const SimulationSettings& settings) {
   std::optional<Ageing> ageing;
   if (settings.ageing) ageing.emplace(ring, settings.seed);
   ring.found();
-  ring.nemesis().strike_members();
+  if (!settings.races) ring.nemesis().strike_members();
   if (settings.sites) ring.sites()->begin(ring.strikes(), settings.duration);
   if (settings.consistent) ring.nemesis().aim_at_rounds();
   if (ageing) {
     ageing->run(settings.duration);
   } else if (settings.races) {
-    run_races(ring, settings.duration, settings.seed);
+    run_races(ring, settings.duration, settings.seed, settings.races != RaceMix::kFirstUpdates);
   } else if (ring.user_load() != nullptr) {
     pass_with_user(ring, settings.duration);
   } else {

@@ -41,6 +41,9 @@ class JoinRequest;
 class PeerState;
 class PinReply;
 class PinRequest;
+class PermitGiven;
+class PermitWanted;
+class PermitsReset;
 class Prepare;
 class Probe;
 class ProbeAck;
@@ -75,8 +78,6 @@ class StateDigests;
 class Status;
 class Subscribe;
 class SubscribeAck;
-class UpdatesAcknowledged;
-class UpdatesAnnounced;
 class Welcome;
 }  // namespace peer_wire
 
@@ -198,8 +199,9 @@ RINGKV_PEER_MESSAGE(IndexRead);
 RINGKV_PEER_MESSAGE(IndexReadReply);
 RINGKV_PEER_MESSAGE(RunPut);
 RINGKV_PEER_MESSAGE(ForwardProbe);
-RINGKV_PEER_MESSAGE(UpdatesAnnounced);
-RINGKV_PEER_MESSAGE(UpdatesAcknowledged);
+RINGKV_PEER_MESSAGE(PermitWanted);
+RINGKV_PEER_MESSAGE(PermitsReset);
+RINGKV_PEER_MESSAGE(PermitGiven);
 
 #undef RINGKV_PEER_MESSAGE
 

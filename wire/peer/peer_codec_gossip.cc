@@ -128,6 +128,7 @@ void fill(const PeerState& state, peer_wire::PeerState& body) {
   body.set_tasks_pause_set_at(state.tasks_pause_set_at);
   body.set_is_idle(state.is_idle);
   body.set_backlog_percent(state.backlog_percent);
+  body.set_writes_former_keys(state.writes_former_keys);
   body.set_forgetful(state.forgetful);
   for (const NodeId node : state.given_up) body.add_given_up(node.value);
   body.set_release(state.release);
@@ -192,6 +193,7 @@ PeerState from_body(const peer_wire::PeerState& body, PeerIncoming& in) {
   state.tasks_pause_set_at = body.tasks_pause_set_at();
   state.is_idle = body.is_idle();
   state.backlog_percent = body.backlog_percent();
+  state.writes_former_keys = body.writes_former_keys();
   state.forgetful = body.forgetful();
   if (in.count(body.given_up_size(), kGivenUpMax, "given up members")) {
     for (const uint64_t node : body.given_up()) state.given_up.push_back({node});

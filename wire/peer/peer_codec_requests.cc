@@ -291,7 +291,6 @@ void fill(const ReplicaScanReply& reply, peer_wire::ReplicaScanReply& body) {
   body.set_last(reply.last);
   body.set_at_end(reply.at_end);
   body.set_cut(reply.cut);
-  body.set_selected(reply.selected);
   body.mutable_changed()->Add(reply.changed.begin(), reply.changed.end());
   if (!reply.counts.empty()) body.set_counts(packed_counts(reply.counts));
   body.set_unaudited(reply.unaudited);
@@ -319,7 +318,6 @@ ReplicaScanReply from_body(const peer_wire::ReplicaScanReply& body, PeerIncoming
   reply.last = body.last();
   reply.at_end = body.at_end();
   reply.cut = body.cut();
-  reply.selected = body.selected();
   reply.changed.assign(body.changed().begin(), body.changed().end());
   reply.counts = unpack_counts(body.counts(), in);
   reply.unaudited = body.unaudited();
@@ -419,20 +417,26 @@ void fill(const ForwardProbe& probe, peer_wire::ForwardProbe& body) { body.set_i
 
 ForwardProbe from_body(const peer_wire::ForwardProbe& body, PeerIncoming&) { return {body.is_answer()}; }
 
-void fill(const UpdatesAnnounced& announced, peer_wire::UpdatesAnnounced& body) {
-  body.set_bucket(announced.bucket);
+void fill(const PermitWanted& wanted, peer_wire::PermitWanted& body) {
+  body.set_bucket(wanted.bucket);
+  body.set_is_later_owner(wanted.is_later_owner);
 }
 
-UpdatesAnnounced from_body(const peer_wire::UpdatesAnnounced& body, PeerIncoming& in) {
-  return {.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket")};
+PermitWanted from_body(const peer_wire::PermitWanted& body, PeerIncoming& in) {
+  return {.bucket = in.text(body.bucket(), kStoredBucketBytesMax, "bucket"),
+          .is_later_owner = body.is_later_owner()};
 }
 
-void fill(const UpdatesAcknowledged& acknowledged, peer_wire::UpdatesAcknowledged& body) {
-  body.set_replica(acknowledged.replica.value);
-  fill_status_of(acknowledged.status, body);
+void fill(const PermitsReset&, peer_wire::PermitsReset&) {}
+
+PermitsReset from_body(const peer_wire::PermitsReset&, PeerIncoming&) { return {}; }
+
+void fill(const PermitGiven& given, peer_wire::PermitGiven& body) {
+  body.set_replica(given.replica.value);
+  fill_status_of(given.status, body);
 }
 
-UpdatesAcknowledged from_body(const peer_wire::UpdatesAcknowledged& body, PeerIncoming& in) {
+PermitGiven from_body(const peer_wire::PermitGiven& body, PeerIncoming& in) {
   return {.replica = {body.replica()}, .status = status_from(body, in)};
 }
 

@@ -22,7 +22,7 @@ struct PeerMessageKinds {
                    RangesOffered, RangesTaken, BootsEnded, RetiredBatches, Subscribe, SubscribeAck, Changed,
                    RegisterPrepare, RegisterPromise, RegisterAccept, RegisterVote, RegisterRead,
                    RegisterReadReply, PinRequest, PinReply, IndexRead, IndexReadReply, RunPut, ForwardProbe,
-                   UpdatesAnnounced, UpdatesAcknowledged>;
+                   PermitWanted, PermitsReset, PermitGiven>;
 };
 using PeerMessage = OneOf<PeerMessageKinds>;
 extern template struct OneOf<PeerMessageKinds>;

@@ -98,9 +98,9 @@ export class Store {
   }
 
   /**
-   * Reads a key, and writes what `modifier` returns: a value, KEEP or DELETE. In a consistent bucket, it begins again
-   * after a concurrent write, but never after an unknown outcome. Like a put, it drops the key's expiry. The
-   * function's own time doesn't count towards the timeout.
+   * Reads a key, and writes what `modifier` returns: a value, KEEP or DELETE. It begins again after a concurrent
+   * update, and in a consistent bucket after any concurrent write, but never after an unknown outcome. The function's
+   * own time doesn't count towards the timeout.
    */
   async modify(key: Bytes, modifier: Modifier, options: ModifyOptions = {}): Promise<Receipt> {
     const call = this.#call(options, names.MODIFY);

@@ -37,9 +37,11 @@ inline bool dispatch(NodeId from, Message& message, Moment moment, Replica& repl
     coordinator.on(std::move(*body), moment, outbox);
   } else if (auto* body = std::get_if<ForwardProbe>(&message)) {
     coordinator.on(from, *body, moment, outbox);
-  } else if (auto* body = std::get_if<UpdatesAnnounced>(&message)) {
+  } else if (auto* body = std::get_if<PermitWanted>(&message)) {
     coordinator.on(from, *body, moment, outbox);
-  } else if (auto* body = std::get_if<UpdatesAcknowledged>(&message)) {
+  } else if (auto* body = std::get_if<PermitsReset>(&message)) {
+    coordinator.on(from, *body, moment, outbox);
+  } else if (auto* body = std::get_if<PermitGiven>(&message)) {
     coordinator.on(*body, moment, outbox);
   } else if (auto* body = std::get_if<ForwardedRequest>(&message)) {
     const Arrival arrival{.requester = {.request = body->request, .forwarded_by = from},

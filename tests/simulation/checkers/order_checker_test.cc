@@ -30,7 +30,7 @@ class OrderChecker : public testing::Test {
     return {.kind = Kind::kPut, .value = value, .reads_first = true};
   }
   static KeyCall put_over(const Values& seen, const std::string& value) {
-    return {.kind = Kind::kPut, .value = value, .context = seen};
+    return {.kind = Kind::kPut, .value = value, .context = KeyCall::Shown{seen}};
   }
   static KeyCall plain_delete() { return {.kind = Kind::kDelete}; }
   static KeyCall update(Kind kind, const std::string& value, int64_t number, Port port = Port::kLibrary) {
@@ -103,8 +103,23 @@ TEST_F(OrderChecker, LetsAContextReplaceExactlyWhatItHasSeen) {
   EXPECT_TRUE(fits(siblings_, {expire(1), put_over({"10"}, "30"), get({"20", "30"}, 1)}));
   EXPECT_FALSE(fits(siblings_, {expire(1), put_over({"10"}, "30"), get({"10", "20", "30"}, 1)}));
   EXPECT_FALSE(fits(siblings_, {put_over({"10"}, "30"), get({"30"})}));
-  EXPECT_TRUE(fits(siblings_, {{.kind = Kind::kDelete, .context = Values{"20"}}, get({"10"})}));
+  EXPECT_TRUE(fits(siblings_, {{.kind = Kind::kDelete, .context = KeyCall::Shown{{"20"}}}, get({"10"})}));
   EXPECT_TRUE(fits_lww(siblings_, {put_over({"10"}, "30"), get({"30"})}));
+}
+
+TEST_F(OrderChecker, LetsNoContextHideAnUpdate) {
+  const Calls appended = {at(0, 1, put("a")), at(4, 5, update(Kind::kAppend, "b", 2))};
+  KeyCall stale = put_over({"a"}, "c");
+  EXPECT_FALSE(fits(appended, {stale, get({"c"})}));
+  EXPECT_TRUE(fits(appended, {stale, get({"ab", "c"})}));
+
+  stale.answer.refusal = Refusal::kStaleContext;
+  EXPECT_TRUE(fits(appended, {stale, get({"ab"})}));
+  EXPECT_FALSE(fits(appended, {stale, get({"c"})}));
+  EXPECT_FALSE(fits({at(0, 1, put("a")), at(4, 5, put("b"))}, {stale}));
+
+  stale.context = {{"ab"}, Time() + std::chrono::milliseconds(6)};
+  EXPECT_FALSE(fits(appended, {stale}));
 }
 
 TEST_F(OrderChecker, KeepsAllSiblingsWhenTheExpiryChanges) {

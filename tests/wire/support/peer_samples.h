@@ -62,7 +62,8 @@ inline std::vector<PeerState> sample_states() {
        .release = "0.1.0+abc",
        .hint_waits = {{{0xA1}, 1500}},
        .is_idle = true,
-       .backlog_percent = 35},
+       .backlog_percent = 35,
+       .writes_former_keys = true},
       {}};
 }
 
@@ -128,8 +129,9 @@ inline std::vector<PeerMessage> sample_peer_messages(Time now) {
       ReplicaPut{
           0, {}, "", std::string(kKeyBytesMax, 'k'), empty, Conflict::kSiblings, Source::kPut, true, now},
       ForwardProbe{.is_answer = true},
-      UpdatesAnnounced{5, "bucket"},
-      UpdatesAcknowledged{5, {2}, unavailable("no ring")},
+      PermitWanted{5, "bucket", true},
+      PermitsReset{5},
+      PermitGiven{5, {2}, unavailable("no ring")},
       RunPut{5, "bucket", record, Conflict::kLastWriterWins, deadline},
       ReplicaPutAck{5, {0xA1}, {}, {}},
       ReplicaPutAck{9, {0xA1}, {}, {0xA2}},

@@ -72,9 +72,12 @@ class ModelStep {
     return !earlier.precedes(call_) || (is_blind && call_.invoked - earlier.completed <= kBlindPutLag);
   }
 
-  bool has_seen(const HeldValue& one) const { return std::ranges::contains(*call_.context, one.value.bytes); }
+  bool has_seen(const HeldValue& one) const {
+    return std::ranges::contains(call_.context->values, shown_value(one.value));
+  }
 
   void put_or_delete() {
+    if (rules_.may_refuse_context) refuse(Refusal::kStaleContext);
     std::vector<HeldValues> left(1);
     for (const HeldValue& one : held_) {
       if (rules_.last_writer_wins) break;

@@ -5,8 +5,7 @@
 // write with a context replaces exactly what its get has shown. Every other write replaces all values, except
 // that expire and persist keep them all. In a last-writer-wins bucket, every write replaces the one value.
 //
-// The model doesn't join siblings. A key that gets writes with contexts must therefore get no appends,
-// increments, or operations on hashes and sets.
+// A write with a context may instead be refused, if the key has had an update that can't stay as a sibling.
 #pragma once
 
 #include <chrono>
@@ -31,6 +30,7 @@ using HeldValues = std::vector<HeldValue>;
 struct CallRules {
   bool last_writer_wins = false;
   bool may_miss_concurrent_puts = false;  // It applies to a delete without a context.
+  bool may_refuse_context = false;
 };
 
 // Returns all that the key may hold after the call. The list is empty if the call can't have had its answer.

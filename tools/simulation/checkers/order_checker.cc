@@ -64,8 +64,21 @@ class KeyOrderSearch {
   }
 
   std::vector<HeldValues> after(const HeldValues& held, const KeyCall& call) const {
-    return states_after(
-        held, call, {.last_writer_wins = last_writer_wins_, .may_miss_concurrent_puts = is_unordered(call)});
+    return states_after(held, call,
+                        {.last_writer_wins = last_writer_wins_,
+                         .may_miss_concurrent_puts = is_unordered(call),
+                         .may_refuse_context = may_be_refused(call)});
+  }
+
+  // An update that works on the value may lie between the context's get and the write.
+  bool may_be_refused(const KeyCall& write) const {
+    if (write.answer.refusal != KeyCall::Refusal::kStaleContext || !write.context || last_writer_wins_)
+      return false;
+    return std::ranges::any_of(calls_, [&write](const KeyCall& update) {
+      const bool works_on_value =
+          update.kind >= KeyCall::Kind::kAppend && update.kind != KeyCall::Kind::kExpire;
+      return works_on_value && update.completed >= write.context->asked_at && !write.precedes(update);
+    });
   }
 
   bool may_precede(Placed placed, size_t call, const KeyCall& other) const {

@@ -15,7 +15,8 @@ constexpr const char* kCallKindTexts[] = {"get",     "put",        "import",  "d
                                           "set_add", "set_remove", "hash_set"};
 constexpr const char* kCallPortTexts[] = {"", "Redis ", "script "};
 constexpr const char* kCallConditionTexts[] = {"", " if absent", " if present"};
-constexpr const char* kCallRefusalTexts[] = {"", "too many siblings", "wrong type", "not an integer"};
+constexpr const char* kCallRefusalTexts[] = {"", "too many siblings", "wrong type", "not an integer",
+                                             "stale context"};
 
 std::string bracketed(const std::vector<std::string>& values) {
   std::string list;
@@ -40,7 +41,7 @@ std::string question_text(const KeyCall& call) {
   text += kCallConditionTexts[static_cast<size_t>(call.condition)];
   if (call.returns_old) text += " and get";
   if (call.reads_first) text += " after a read";
-  if (call.context) text += cat(" with the context of ", bracketed(*call.context));
+  if (call.context) text += cat(" with the context of ", bracketed(call.context->values));
   return text;
 }
 

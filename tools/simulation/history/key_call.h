@@ -29,7 +29,13 @@ struct KeyCall {
   };
   enum class Port : uint8_t { kLibrary, kRedis, kScript };
   enum class Condition : uint8_t { kNone, kIfAbsent, kIfPresent };
-  enum class Refusal : uint8_t { kNone, kTooManySiblings, kWrongType, kNotAnInteger };
+  enum class Refusal : uint8_t { kNone, kTooManySiblings, kWrongType, kNotAnInteger, kStaleContext };
+
+  // The get that a context stems from.
+  struct Shown {
+    std::vector<std::string> values;
+    Time asked_at{};
+  };
 
   // A port tells only some of these.
   struct Answer {
@@ -47,8 +53,7 @@ struct KeyCall {
   Condition condition = Condition::kNone;  // of kSet
   bool returns_old = false;                // of kSet
   bool reads_first = false;                // of kPut
-  // A put or delete with a context has the values that the context's get has shown.
-  std::optional<std::vector<std::string>> context = {};
+  std::optional<Shown> context = {};       // of a put or delete
   std::string client = {};
 
   Time invoked{};

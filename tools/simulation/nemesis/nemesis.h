@@ -39,6 +39,8 @@ class Nemesis {
   void keep_nodes_up();
   void let_loose();
   void strike_members();
+  // Starts a machine that has left as a new node with an empty directory.
+  void join_anew(SimulatedNode& node, bool waits_for_plan);
   // From now on, the fault `aim` also strikes nodes just as they take part in a round of a consistent key.
   // The nemesis must then be told of each frame before it leaves.
   void aim_at_rounds();

@@ -289,10 +289,14 @@ void Nemesis::come_back(SimulatedNode& node) {
   const auto [at, is_new] = joins_at_.try_emplace(&node, world_.events.now() + world_.up_to(kOutsideMax));
   if (world_.events.now() < at->second) return;
   joins_at_.erase(at);
+  join_anew(node, world_.random.one_in(2));
+}
+
+void Nemesis::join_anew(SimulatedNode& node, bool waits_for_plan) {
   votes_taken_.erase(&node);
   if (node.has_left()) world_.sightings.saw(sighting::kLeft);
   if (!node.has_left() && node.node() != NodeId()) world_.sightings.saw(sighting::kOldDiskRefused);
-  node.begin_anew(world_.random.one_in(2));
+  node.begin_anew(waits_for_plan);
   setting_.on_other_disk(node);
   node.start();
 }

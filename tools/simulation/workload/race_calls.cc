@@ -8,7 +8,7 @@ namespace ringkv::simulation {
 // A last-writer-wins bucket has no counters, hashes or sets.
 RaceCalls::RaceCalls(Random& random, bool last_writer_wins)
     : random_(random),
-      use_(random.one_in(4) ? Use::kContexts : static_cast<Use>(random.below(last_writer_wins ? 2 : 5))) {}
+      use_(random.one_in(4) ? Use::kPlain : static_cast<Use>(random.below(last_writer_wins ? 2 : 5))) {}
 
 // It is a number, so that it can be incremented.
 std::string RaceCalls::new_value() { return cat(++last_number_, "000"); }
@@ -39,7 +39,7 @@ KeyCall RaceCalls::update() {
 }
 
 KeyCall RaceCalls::library_update() {
-  if (use_ != Use::kContexts && random_.one_in(2)) return typed_update();
+  if (use_ != Use::kPlain && random_.one_in(2)) return typed_update();
   const uint64_t roll = random_.below(10);
   if (roll < 3) return expire();
   if (roll == 3) return {.kind = KeyCall::Kind::kExpire};

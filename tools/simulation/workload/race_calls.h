@@ -19,11 +19,8 @@ class RaceCalls {
   KeyCall update();
   KeyCall expire() { return {.kind = KeyCall::Kind::kExpire, .expiry_days = new_expiry_days()}; }
 
-  // A key gets either writes with contexts or typed values, because the model doesn't join siblings.
-  bool allows_contexts() const { return use_ == Use::kContexts; }
-
  private:
-  enum class Use : uint8_t { kContexts, kText, kCounter, kSet, kHash };
+  enum class Use : uint8_t { kPlain, kText, kCounter, kSet, kHash };
 
   KeyCall library_update();
   KeyCall set();

@@ -5,7 +5,6 @@
 #include <iterator>
 #include <utility>
 
-#include "base/check.h"
 #include "base/requests/admin_requests.h"
 #include "base/text.h"
 #include "tools/simulation/checkers/key_model.h"
@@ -54,6 +53,12 @@ RaceLoad::RaceLoad(World& world, SimulatedNetwork& network, Settings settings)
 
 void RaceLoad::start() { use_next_bucket(); }
 
+bool RaceLoad::withdraw(size_t node) {
+  if (std::ranges::count(settings_.nodes, settings_.nodes[node].site, &Node::site) == 1) return false;
+  withdrawn_ = node;
+  return true;
+}
+
 // A failed attempt may have lost to another change of the ring. The next one has a new name.
 void RaceLoad::create_bucket() {
   const bool has_enough = fresh_buckets_.size() >= kFreshBucketsMax || buckets_named_ == kRaceBucketsMax;
@@ -63,7 +68,7 @@ void RaceLoad::create_bucket() {
   const BucketInfo info{.name = bucket.name,
                         .conflict = bucket.last_writer_wins ? "lww" : "siblings",
                         .scope = settings_.nodes.front().site.empty() ? Scope::kGlobal : Scope::kLocal};
-  SimulatedClient& client = *clients_.front().direct;
+  SimulatedClient& client = *clients_[any_node(settings_.nodes.front().site)].direct;
   client.submit({ClientCreateBucket{info}, kRaceTimeout}, [this, bucket](const ClientReply& reply) {
     if (reply.status.ok()) return await_bucket(bucket);
     is_creating_ = false;
@@ -152,12 +157,14 @@ void RaceLoad::send(Key& key, KeyCall call, Then then) {
   const bool is_put_or_delete = call.is_put() || call.kind == KeyCall::Kind::kDelete;
   const bool avoids_first_owner = is_put_or_delete && !random_.one_in(3);
   const size_t node = avoids_first_owner ? later_owner(key) : any_node(key.site);
-  const Clients& clients = clients_[node];
+  Clients& clients = clients_[node];
+  ++clients.under_way;
   call.invoked = world_.events.now();
   if (call.port != KeyCall::Port::kLibrary) {
     call.client = clients.redis->name();
     return clients.redis->call(settings_.nodes[node].redis_port, key.id.bucket, redis_command(call, key.id),
-                               [this, &key, call, then](const SimulatedRedisClient::Reply& reply) {
+                               [this, &clients, &key, call, then](const SimulatedRedisClient::Reply& reply) {
+                                 --clients.under_way;
                                  on_answer(key, call, redis_answer(call, reply), then);
                                });
   }
@@ -165,10 +172,11 @@ void RaceLoad::send(Key& key, KeyCall call, Then then) {
   call.client = client.name();
   const Context context = choose_context(key, call);
   client.submit({library_request(call, key.id, context), kRaceTimeout},
-                [this, &key, call, then](const ClientReply& reply) {
+                [this, &clients, &key, call, then](const ClientReply& reply) {
+                  --clients.under_way;
                   const auto* got = std::get_if<GetResult>(&reply.body);
                   if (got != nullptr && !got->context.empty())
-                    key.readings.push_back({got->context, got->values});
+                    key.readings.push_back({got->context, {got->values, call.invoked}});
                   const uint64_t now_ms = SimulatedClock::true_now(world_) / 1000;
                   on_answer(key, call, library_answer(call, reply, now_ms), then);
                 });
@@ -178,10 +186,10 @@ void RaceLoad::send(Key& key, KeyCall call, Then then) {
 // Most contexts are those of the latest get.
 Context RaceLoad::choose_context(const Key& key, KeyCall& call) {
   const bool takes_context = call.kind == KeyCall::Kind::kPut || call.kind == KeyCall::Kind::kDelete;
-  if (!takes_context || !key.draw.allows_contexts() || key.readings.empty() || random_.one_in(3)) return {};
+  if (!takes_context || key.readings.empty() || random_.one_in(3)) return {};
   const Reading& reading =
       random_.one_in(4) ? key.readings[random_.below(key.readings.size())] : key.readings.back();
-  call.context = reading.values;
+  call.context = reading.shown;
   call.reads_first = false;
   return reading.context;
 }
@@ -210,15 +218,16 @@ void RaceLoad::fail(const Key& key, const std::string& what) {
 // Updates go to the first owner, so a write that begins at another one is the most likely to cross them.
 size_t RaceLoad::later_owner(const Key& key) {
   std::vector<size_t> owners = settings_.owners_of(key.id);
-  std::erase_if(owners, [&](size_t node) { return settings_.nodes[node].site != key.site; });
-  CHECK(!owners.empty());
+  std::erase_if(owners,
+                [&](size_t node) { return settings_.nodes[node].site != key.site || node == withdrawn_; });
+  if (owners.empty()) return any_node(key.site);
   return owners.size() == 1 ? owners.front() : owners[1 + random_.below(owners.size() - 1)];
 }
 
 size_t RaceLoad::any_node(const std::string& site) {
   while (true) {
     const size_t node = random_.below(settings_.nodes.size());
-    if (settings_.nodes[node].site == site) return node;
+    if (settings_.nodes[node].site == site && node != withdrawn_) return node;
   }
 }
 

@@ -1,4 +1,4 @@
-// Clients whose calls race on a few keys of a healthy cluster. order_checker.h judges each key.
+// Clients whose calls race on a few keys of a cluster without faults. order_checker.h judges each key.
 //
 // The clients use one fresh bucket after another, and a few keys in each. A key gets several bursts of calls,
 // and a get after most of them. The first bursts of a bucket have only puts and deletes, so that its first
@@ -52,6 +52,12 @@ class RaceLoad {
   void stop() { is_stopping_ = true; }
   bool has_stopped() const { return is_stopping_ && keys_.empty() && !is_creating_; }
 
+  // No further call is sent through the clients of this node. The routing clients of the others may still
+  // ask it. Returns false, and does nothing, if its site would be left without a node.
+  bool withdraw(size_t node);
+  bool has_drained() const { return clients_[*withdrawn_].under_way == 0; }
+  void restore_node() { withdrawn_.reset(); }
+
   const std::optional<Violation>& violation() const { return violation_; }
   uint64_t calls_judged() const { return calls_judged_; }
 
@@ -60,6 +66,7 @@ class RaceLoad {
     std::unique_ptr<SimulatedClient> direct;   // It asks only its node.
     std::unique_ptr<SimulatedClient> routing;  // It knows the ring.
     std::unique_ptr<SimulatedRedisClient> redis;
+    size_t under_way = 0;
   };
   struct Bucket {
     std::string name;
@@ -68,7 +75,7 @@ class RaceLoad {
   // A Reading holds the result of one get.
   struct Reading {
     Context context;
-    std::vector<std::string> values;
+    KeyCall::Shown shown;
   };
   struct Key {
     RacedKey id;
@@ -113,6 +120,7 @@ class RaceLoad {
   std::deque<Bucket> fresh_buckets_;
   std::vector<Bucket> used_buckets_;
   std::list<Key> keys_;  // in use
+  std::optional<size_t> withdrawn_;
   bool is_creating_ = false;
   bool is_stopping_ = false;
   std::optional<Violation> violation_;

@@ -70,6 +70,7 @@ SimulatedRedisClient::Command redis_set(const KeyCall& call, const std::string& 
 Result<KeyCall::Answer> library_refusal(const Status& status) {
   using Answer = KeyCall::Answer;
   if (status.code() == StatusCode::kTooManySiblings) return Answer{KeyCall::Refusal::kTooManySiblings};
+  if (status.code() == StatusCode::kConditionFailed) return Answer{KeyCall::Refusal::kStaleContext};
   if (status.reason() == StatusReason::kWrongType) return Answer{KeyCall::Refusal::kWrongType};
   if (status.message().contains(message_of(OperationFault::kNotAnInteger)))
     return Answer{KeyCall::Refusal::kNotAnInteger};
