@@ -14,6 +14,7 @@
 #include "ports/redis/resp_random.h"
 #include "ports/redis/scripts/program_codec.h"
 #include "ports/redis/scripts/script_commands.h"
+#include "storage/typed/state_reads.h"
 
 namespace ringkv {
 namespace {
