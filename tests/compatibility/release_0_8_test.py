@@ -30,8 +30,7 @@ class Backups(Fixture, release_0_6_test.Backups):
 
 
 def values_of(node: Node, key: str, bucket: str = "") -> list[str]:
-    return sorted(base64.b64decode(value["value_b64"]).decode()
-                  for value in node.json("--bucket", bucket, "get", key)["values"])
+    return sorted(base64.b64decode(value).decode() for value in node.json("--bucket", bucket, "get", key)["values"])
 
 
 def check_values(test: unittest.TestCase, node: Node) -> None:
