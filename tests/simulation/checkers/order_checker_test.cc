@@ -99,6 +99,13 @@ TEST_F(OrderChecker, LetsABlindPutMissAPutThatHasJustEnded) {
   EXPECT_FALSE(fits({at(0, 1, put("a"))}, {blind_put("b"), get({"a", "b"})}));
 }
 
+TEST_F(OrderChecker, LetsNoPutMissAnotherAfterTheFirstUpdate) {
+  const KeyCall first = at(0, 1, update(Kind::kSet, "first", 1));
+
+  EXPECT_TRUE(fits({first, at(2, 5, put("a")), at(3, 6, blind_put("b"))}, {get({"a"})}));
+  EXPECT_FALSE(fits({first, at(2, 5, put("a")), at(3, 6, blind_put("b"))}, {get({"a", "b"})}));
+}
+
 TEST_F(OrderChecker, LetsAContextReplaceExactlyWhatItHasSeen) {
   EXPECT_TRUE(fits(siblings_, {expire(1), put_over({"10"}, "30"), get({"20", "30"}, 1)}));
   EXPECT_FALSE(fits(siblings_, {expire(1), put_over({"10"}, "30"), get({"10", "20", "30"}, 1)}));

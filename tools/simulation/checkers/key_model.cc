@@ -66,8 +66,7 @@ class ModelStep {
   HeldValue new_value() const { return {&call_, {.bytes = call_.value}, call_.expiry_days}; }
 
   bool may_miss(const KeyCall& earlier) const {
-    if (!earlier.is_put()) return false;
-    if (call_.kind == Kind::kDelete) return rules_.may_miss_concurrent_puts && !earlier.precedes(call_);
+    if (!earlier.is_put() || !rules_.may_miss_concurrent_puts) return false;
     const bool is_blind = call_.kind == Kind::kPut && !call_.reads_first;
     return !earlier.precedes(call_) || (is_blind && call_.invoked - earlier.completed <= kBlindPutLag);
   }

@@ -1,9 +1,9 @@
 // This model says what each call does to a key if the calls come one after another. It describes what users
 // see, and knows nothing of versions or owners.
 //
-// A key holds a set of values. A put without a context may leave the values of other puts beside its own. A
-// write with a context replaces exactly what its get has shown. Every other write replaces all values, except
-// that expire and persist keep them all. In a last-writer-wins bucket, every write replaces the one value.
+// A key holds a set of values. A write with a context replaces exactly what its get has shown. Every other
+// write replaces all values, except that expire and persist keep them all, and that CallRules may let it miss
+// other puts. In a last-writer-wins bucket, every write replaces the one value.
 //
 // A write with a context may instead be refused, if the key has had an update that can't stay as a sibling.
 #pragma once
@@ -29,7 +29,7 @@ using HeldValues = std::vector<HeldValue>;
 
 struct CallRules {
   bool last_writer_wins = false;
-  bool may_miss_concurrent_puts = false;  // It applies to a delete without a context.
+  bool may_miss_concurrent_puts = false;  // It applies to a put or delete without a context.
   bool may_refuse_context = false;
 };
 

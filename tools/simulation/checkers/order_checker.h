@@ -4,9 +4,10 @@
 // keys. All calls must have ended with a known outcome.
 //
 // In a bucket with siblings, the puts and deletes of a key that has had no update are not ordered among each
-// other while they are under way. Two gets may each show another one of two concurrent puts, and a delete may
-// miss a concurrent put that a get has already shown. The search allows both for the puts and deletes that
-// begin before the end of the first update that changes the key. The answers of updates are always exact.
+// other while they are under way. Two gets may each show another one of two concurrent puts, a put may leave
+// another as a sibling, and a delete may miss one that a get has already shown. The search allows this for
+// the puts and deletes that begin before the end of the first update that changes the key. The answers of
+// updates are always exact.
 #pragma once
 
 #include <cstddef>
