@@ -10,7 +10,7 @@ from faulty_cluster import SETTLE_S, FaultyCluster
 from history import History, Violation
 from parts import PARTS, Part, ServicePart
 from processes import BIN, DONE, dump, load, wait_converged
-from schedule import Episode, Schedule, SickSchedule
+from schedule import Episode, PlannedSchedule, Schedule, SickSchedule
 from settings import Settings
 from sites_checker import as_seen_in
 
@@ -51,14 +51,15 @@ class Experiment:
         self._judge(cluster.sites)
 
     def _work(self, cluster: FaultyCluster) -> None:
-        kind = SickSchedule if self._settings.has_sick_nodes else Schedule
-        schedule = kind(cluster, self.history, self._settings.faults, self._settings.seed)
+        settings = self._settings
+        kind = PlannedSchedule if settings.is_planned else SickSchedule if settings.has_sick_nodes else Schedule
+        schedule = kind(cluster, self.history, settings.faults, settings.seed)
         self.episodes = schedule.episodes
         with contextlib.ExitStack() as opened:
             with contextlib.ExitStack() as busy:
                 for part in self._parts:
                     part.start(cluster, busy, opened)
-                schedule.run(self._settings.seconds)
+                schedule.run(settings.seconds)
             cluster.check_running()
             cluster.finish_change()
             wait_converged(cluster["n1"], SETTLE_S)

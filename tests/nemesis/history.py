@@ -19,6 +19,7 @@ Of the type "service", only the outcome is judged, by service_checker.py.
 The calls of the type "mirrored" only change and read the group of mirrors.py.
 indexes_checker.py describes and judges the type "indexed".
 transfers_checker.py describes and judges the types "transfer" and "backup".
+order_checker.py describes and judges the type "order".
 """
 import dataclasses
 import json
@@ -100,12 +101,15 @@ class History:
         self._file = path.open("w")
         self._start = time.monotonic()
         self._calls = 0
+        self._open_calls: set[int] = set()
+        self._answered = threading.Condition(self.lock)
 
     def now(self) -> float:
         return time.monotonic() - self._start
 
     def begin(self, **call: Any) -> Fields:
         with self.lock:
+            self._open_calls.add(self._calls)
             self._calls += 1
             return self._write(event="call", id=self._calls - 1, **call)
 
@@ -117,6 +121,8 @@ class History:
             fields = {"outcome": type(error).__name__.lower(), "message": str(error)}
         with self.lock:
             answer = self._write(event="answer", id=call["id"], **fields)
+            self._open_calls.discard(call["id"])
+            self._answered.notify_all()
             # The time of a wait is no latency.
             if call["verb"] != "watch" and call["type"] != "lock" and not call.get("waits"):
                 self.samples.append(Sample(call["time"], answer["time"] - call["time"], call["port"],
@@ -127,6 +133,12 @@ class History:
         """Makes a call through one of the clients of ports.py, and returns the answer."""
         call = self.begin(port=port.name, site=port.site, **fields)
         return self.perform(call, lambda: port.request(call))
+
+    def wait_for_open_calls(self, seconds: float) -> None:
+        """Waits until the calls that have begun by now are answered."""
+        with self.lock:
+            awaited = set(self._open_calls)
+            assert self._answered.wait_for(lambda: awaited.isdisjoint(self._open_calls), seconds), "a call hangs"
 
     def mark_healed(self) -> None:
         with self.lock:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from faults import FAULTS, SITE_FAULTS
 from faulty_cluster import NODES_MAX, NODES_MIN, SITE_NODES_MIN
+from planned_events import PLANNED_EVENTS
 from processes import BIN, ROOT
 from settings import WORKLOADS, Settings
 from sicknesses import GRACE_S, SICKNESSES
@@ -49,6 +50,10 @@ def faults_of(text: str) -> list[str]:
     return names_of("fault", groups, text)
 
 
+def events_of(text: str) -> list[str]:
+    return names_of("planned event", {"all": list(PLANNED_EVENTS), "none": []}, text)
+
+
 def faults_for(sites: int, text: str) -> list[str]:
     """With one site, "all" leaves out the faults between sites."""
     if sites == 1 and (named := [word for word in text.split(",") if word in SITE_FAULTS]):
@@ -75,9 +80,12 @@ def parse_arguments() -> argparse.Namespace:
     faults.add_argument("--sick", type=lambda text: names_of("sickness", {"all": list(SICKNESSES)}, text),
                         metavar="LIST", help=f"Make one node at a time sick, and check that no request fails after "
                         f"{GRACE_S} s. Give all, or some of {', '.join(SICKNESSES)}. Each comes at least once")
+    faults.add_argument("--planned", type=events_of, metavar="LIST",
+                        help="Make only planned events, and check that no request fails and that the writes of each "
+                        f"key keep their order. Give all, none, or some of {', '.join(PLANNED_EVENTS)}. The run has "
+                        "its own workload and one site")
     parser.add_argument("--workloads", type=lambda text: names_of("workload", {"all": list(WORKLOADS)}, text),
-                        metavar="LIST", help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all)",
-                        default=list(WORKLOADS))
+                        metavar="LIST", help=f"Comma-separated, of {', '.join(WORKLOADS)} (default: all)")
     parser.add_argument("--slowdown", type=lambda text: number_up_to(SLOWDOWN_MAX, text), default=1, metavar="F",
                         help=f"Multiplies the clients' pauses, up to {SLOWDOWN_MAX} (default: 1)")
     parser.add_argument("--conflict", choices=("consistent", "lww"), default="consistent",
@@ -101,12 +109,17 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if arguments.plot and (arguments.plot.is_dir() or not os.access(arguments.plot.parent, os.W_OK)):
         parser.error(f"cannot write {arguments.plot}")
+    is_planned = arguments.planned is not None
+    if is_planned and (arguments.workloads or arguments.sites > 1):
+        parser.error("--planned has its own workload and one site; leave out --workloads and --sites")
+    arguments.workloads = ["order"] if is_planned else arguments.workloads or list(WORKLOADS)
     if arguments.conflict == "lww" and "locks" in arguments.workloads:
         parser.error("locks need a consistent bucket; give --workloads registers")
     try:
-        arguments.faults = arguments.sick or faults_for(arguments.sites, arguments.faults)
+        named = arguments.sick or faults_for(arguments.sites, arguments.faults)
     except argparse.ArgumentTypeError as error:
         parser.error(f"argument --faults: {error}")
+    arguments.faults = arguments.planned if is_planned else named
     fewest = max(NODES_MIN, arguments.sites * SITE_NODES_MIN)
     arguments.nodes = arguments.nodes or fewest + ("leave" in arguments.faults)
     if arguments.nodes < fewest:
@@ -150,7 +163,7 @@ def main() -> int:
             nodes=arguments.nodes, sites=arguments.sites, faults=arguments.faults, workloads=arguments.workloads,
             seconds=60 * arguments.minutes, seed=arguments.seed, slowdown=arguments.slowdown,
             conflict=arguments.conflict, plant=arguments.plant, tls=not arguments.no_tls,
-            old_node=arguments.old_node))
+            old_node=arguments.old_node, is_planned=arguments.planned is not None))
         experiment.run()
         keeps_folder = bool(experiment.problems)
     except (AssertionError, ImportError, OSError, subprocess.SubprocessError) as error:

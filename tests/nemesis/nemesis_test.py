@@ -11,6 +11,7 @@ from xml.etree import ElementTree
 from history import Call, Violation, calls_of
 from indexes_checker import check_index_end, check_index_scrub, check_indexes
 from locks_checker import check_locks
+from order_checker import check_order
 from processes import BIN, LONG, ONCE, ROOT
 from ranges_checker import check_ranges
 from service_checker import check_service
@@ -88,6 +89,8 @@ class Runs(unittest.TestCase):
                              (("--faults", "kill,cut-sites"), "'cut-sites' needs --sites 2"),
                              (("--sick", "kill"), "no sickness 'kill'"),
                              (("--sick", "all", "--faults", "kill"), "not allowed with"),
+                             (("--planned", "kill"), "no planned event 'kill'"),
+                             (("--planned", "all", "--workloads", "locks"), "its own workload"),
                              (("--sites", "2", "--nodes", "5"), "at least 6 nodes"),
                              (("--conflict", "lww"), "locks need a consistent bucket")):
             run = self.nemesis(*words)
@@ -542,6 +545,57 @@ class ServiceChecker(PythonChecker):
         ], right=[
             [timed(9, 11, stored("b", "unknown")), served, timed(19, 21, stored("c", "refused"))],
             [timed(8, 9, acquired(5)), served, timed(15, 15, used(0, held=False))]])
+
+
+def changed(verb, token=None, kind="text", outcome="ok", false=False, **fields):
+    call = {"kind": kind, "key": "k", "port": "native", "verb": verb, **fields}
+    return call | ({"token": token} if token else {}), {"outcome": outcome, "condition_failed": false}
+
+
+def showed(*siblings, kind="text"):
+    return changed("get", kind=kind)[0], {"outcome": "ok", "siblings": [list(tokens) for tokens in siblings]}
+
+
+class OrderChecker(PythonChecker):
+    def test_writes_act_in_an_order_that_respects_real_time(self):
+        a, b = changed("append", "a"), changed("append", "b")
+        count = changed("add", kind="count")[0], {"outcome": "ok", "values": ["1"]}
+        self.assert_verdicts("order", check_order, wrong=[
+            ("failed request", [changed("append", "a", outcome="refused"), showed()]),
+            ("failed request", [changed("append", "a", outcome="unknown"), showed("a")]),
+            ("lost write", [[a, b], showed("b")]),
+            ("lost write", [changed("delete"), a, showed()]),
+            ("undone write", [a, [b, changed("delete")], showed("ab")]),
+            ("undone write", [a, changed("put", "p"), showed("a", "p")]),
+            ("undone write", [changed("put", "p"), changed("put", "q"), showed("p")]),
+            ("write order", [a, b, showed("ba")]),
+            ("false value", [a, showed("aa")]),
+            ("false value", [changed("append", "a", false=True), showed("a")]),
+            ("double winner", [[count, count]]),
+        ], right=[
+            [[a, b], showed("ba")],
+            [[a, changed("delete")], showed()],
+            [[a, changed("delete")], showed("a")],
+            [a, [changed("put", "p"), showed("a")], b, showed("pb")],
+            [changed("put", "p"), changed("put", "q"), showed("p", "q")]])
+
+    def test_a_write_with_a_context_keeps_what_it_has_not_seen_or_writes_nothing(self):
+        def stale(verb, token=None, **outcome):
+            return [changed("append", "a", "cart"), changed("append", "b", "cart"),
+                    changed(verb, token, "cart", context="", saw=["a"], **outcome)]
+
+        self.assert_verdicts("order", check_order, wrong=[
+            ("lost write", [*stale("put", "p"), showed("ap", kind="cart")]),
+            ("lost write", [*stale("put", "p"), showed("ab", kind="cart")]),
+            ("lost write", [*stale("delete"), showed(kind="cart")]),
+            ("lost write", [*stale("delete", false=True), showed("b", kind="cart")]),
+            ("lost write", [[changed("append", "a", "cart"), changed("modify", "m", "cart")],
+                            showed("m", kind="cart")]),
+            ("false value", [*stale("put", "p", false=True), showed("ab", "ap", kind="cart")]),
+        ], right=[
+            [*stale("put", "p"), showed("ab", "ap", kind="cart")],
+            [*stale("put", "p", false=True), showed("ab", kind="cart")],
+            [*stale("delete"), showed("ab", kind="cart")]])
 
 
 if __name__ == "__main__":

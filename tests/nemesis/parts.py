@@ -15,6 +15,8 @@ from indexes_checker import FIELDS, INDEX, check_index_end, check_index_scrub, c
 from locks import LockWorkload
 from locks_checker import check_locks
 from mirrors import MirroredWriters, MirrorPort, read_group
+from order import VERBS, NativeOrderPort, OrderWorkload, RedisOrderPort
+from order_checker import check_order
 from ports import HttpPort, NativePort, Port, RedisPort
 from processes import DONE, wait_until
 from ranges import ORDERED_BUCKET, RangeWorkload
@@ -328,5 +330,30 @@ class ServicePart(Part):
         return f"{judged} calls beside a sick node"
 
 
+class OrderPart(Part):
+    """It is the only part of a run with planned events."""
+
+    def start(self, cluster: FaultyCluster, busy: contextlib.ExitStack, opened: contextlib.ExitStack) -> None:
+        ports = opened_in(busy, (NativeOrderPort(cluster, route=number > 0) for number in range(3)))
+        ports += opened_in(busy, (RedisOrderPort(cluster, self._chance("order", number)) for number in range(5)))
+        self._work = self._run(busy, OrderWorkload(ports, self._history, self._settings.seed))
+
+    def finish(self, cluster: FaultyCluster, opened: contextlib.ExitStack) -> None:
+        port, = opened_in(opened, [NativeOrderPort(cluster)])
+        for key in self._work.kinds:
+            self._work.call(port, key, "get")
+
+    def judge(self, episodes: list[Episode]) -> str:
+        calls = self._history.read_calls("order")
+        check_order(calls)
+        written = [(call.asked["kind"], call.asked["verb"]) for call in calls if has_written(call)]
+        for kind, verbs in VERBS.items():
+            for verb in verbs:
+                require(verb == "get" or (kind, verb) in written, f"no {verb} of a {kind} was acknowledged")
+        longest = max(call.answer["time"] - call.asked["time"] for call in calls)
+        return f"the order of {len(written)} writes; the longest call took {longest:.2f} s"
+
+
 PARTS = {"values": ValuesPart, "ranges": RangesPart, "watches": WatchesPart, "registers": RegistersPart,
-         "locks": LocksPart, "transfers": TransfersPart, "mirrors": MirrorsPart, "indexes": IndexesPart}
+         "locks": LocksPart, "transfers": TransfersPart, "mirrors": MirrorsPart, "indexes": IndexesPart,
+         "order": OrderPart}

@@ -93,9 +93,12 @@ class NativePort:
 class SocketPort:
     """Keeps one connection. It goes to a random node of its site when that breaks, and now and then anyway."""
 
+    socket_timeout_s = SOCKET_TIMEOUT_S
+
     def __init__(self, cluster: FaultyCluster, chance: random.Random) -> None:
         self.site = cluster.next_site()
-        self._nodes = lambda: [node for node in cluster.staying(self.site) if node is not cluster.sick]
+        # A joiner has no address until it is ready.
+        self._nodes = lambda: [node for node in cluster.staying(self.site) if node.address and node is not cluster.sick]
         self._is_at_sick_node = lambda: self._node is cluster.sick
         self._node: Optional[Node] = None
         self._tls = cluster.ca_file and ssl.create_default_context(cafile=cluster.ca_file)
@@ -132,8 +135,9 @@ class HttpPort(SocketPort):
     types = NativePort.types
 
     def _connect(self, node: Node) -> contextlib.AbstractContextManager[Any]:
-        connection = (http.client.HTTPSConnection(node.http, timeout=SOCKET_TIMEOUT_S, context=self._tls) if self._tls
-                      else http.client.HTTPConnection(node.http, timeout=SOCKET_TIMEOUT_S))
+        timeout = self.socket_timeout_s
+        connection = (http.client.HTTPSConnection(node.http, timeout=timeout, context=self._tls) if self._tls
+                      else http.client.HTTPConnection(node.http, timeout=timeout))
         connection.connect()
         return contextlib.closing(connection)
 
@@ -194,7 +198,7 @@ class RedisPort(SocketPort):
 
     @contextlib.contextmanager
     def _connect(self, node: Node) -> Iterator[Connection]:
-        with Connection(node.resp_port, self._tls, SOCKET_TIMEOUT_S) as connection:
+        with Connection(node.resp_port, self._tls, self.socket_timeout_s) as connection:
             if self._token and (reply := connection.call("AUTH", self._token)) != "OK":
                 raise Refused(reply)
             yield connection

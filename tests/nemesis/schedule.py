@@ -8,6 +8,7 @@ import time
 from faults import FAULTS, GROUPS
 from faulty_cluster import SETTLE_S, FaultyCluster
 from history import History
+from planned_events import PLANNED_EVENTS
 from processes import DONE, wait_until
 from sicknesses import SICKNESSES, grace_of
 
@@ -16,6 +17,7 @@ LONG_HOLD_S = 12  # Nodes then call each other down, and hints pile up.
 REST_S = (0.3, 1.5)
 MOVE_AWAY_S = 3  # The HTTP and Redis clients finish their requests to a node that is about to fall sick.
 JUDGED_S = 10
+RESTARTS_IN_ROUND = 6
 
 
 @dataclasses.dataclass
@@ -60,6 +62,10 @@ class Schedule:
     def _is_possible(self, fault: str) -> bool:
         return {"join": self._cluster.can_grow(), "leave": self._cluster.can_shrink()}.get(fault, True)
 
+    def _wait_for_health(self) -> None:
+        self._cluster.wait_all_up()
+        wait_until(lambda: self._cluster["n1"].kvctl("health").returncode == DONE, "a healthy cluster", SETTLE_S)
+
     def _with_second(self, fault: str) -> list[str]:
         others = [other for group in GROUPS if fault not in group for other in group
                   if other in self._faults and self._is_possible(other)]
@@ -98,8 +104,7 @@ class SickSchedule(Schedule):
 
     def _sicken(self, sickness: str) -> None:
         cluster = self._cluster
-        cluster.wait_all_up()
-        wait_until(lambda: cluster["n1"].kvctl("health").returncode == DONE, "a healthy cluster", SETTLE_S)
+        self._wait_for_health()
         node = cluster.sick = self._chance.choice(cluster.staying())
         time.sleep(MOVE_AWAY_S)
         now = self._history.now()
@@ -112,3 +117,27 @@ class SickSchedule(Schedule):
         self.episodes.append(episode)
         cluster.sick = None
         cluster.check_running()
+
+
+class PlannedSchedule(Schedule):
+    """One planned event at a time, each in a healthy cluster."""
+
+    def run(self, seconds: float) -> None:
+        """Runs whole rounds, and at least one."""
+        end = self._history.now() + seconds
+        events = [event for event in self._faults for _ in range(RESTARTS_IN_ROUND if event == "restart" else 1)]
+        while True:
+            for event in filter(self._is_possible, self._chance.sample(events, len(events))):
+                self._carry_out(event)
+            time.sleep(self._chance.uniform(*REST_S))
+            if self._history.now() >= end:
+                return
+
+    def _carry_out(self, event: str) -> None:
+        self._wait_for_health()
+        begun = self._history.now()
+        node = PLANNED_EVENTS[event](self._cluster, self._history, self._chance)
+        ended = self._history.now()
+        self.episodes.append(Episode(event, node.name, begun, ended=ended, ready=begun, undone=ended))
+        print(f"{begun:7.1f} s  {event} {node.name}", file=sys.stderr)
+        self._cluster.check_running()

@@ -21,7 +21,8 @@ class Settings:
     plant: Optional[str]
     tls: bool
     old_node: Optional[pathlib.Path] = None
+    is_planned: bool = False  # `faults` then names planned events.
 
     @property
     def has_sick_nodes(self) -> bool:
-        return any(fault in SICKNESSES for fault in self.faults)
+        return not self.is_planned and any(fault in SICKNESSES for fault in self.faults)
