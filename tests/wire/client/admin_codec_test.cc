@@ -1,4 +1,4 @@
-// frames_0.7.0.txt holds the samples of wire_samples.h as the codec of that release has encoded them.
+// frames_0.8.0.txt holds the samples of wire_samples.h as the codec of that release has encoded them.
 #include "wire/client/admin_codec.h"
 
 #include <gtest/gtest.h>
@@ -16,8 +16,8 @@ namespace {
 
 TEST(ReleasedFrames, TheHandshakeIsReadAsBefore) {
   WireCodec codec;
-  const std::string hello_bytes = released_frames("client/frames_0.7.0.txt", "hello").at(0);
-  const std::string welcome_bytes = released_frames("client/frames_0.7.0.txt", "welcome").at(0);
+  const std::string hello_bytes = released_frames("client/frames_0.8.0.txt", "hello").at(0);
+  const std::string welcome_bytes = released_frames("client/frames_0.8.0.txt", "welcome").at(0);
 
   const Result<Hello> hello = codec.decode_hello(frame_at_start(hello_bytes));
   const Result<Welcome> welcome = codec.decode_welcome(frame_at_start(welcome_bytes));
@@ -26,12 +26,13 @@ TEST(ReleasedFrames, TheHandshakeIsReadAsBefore) {
   EXPECT_EQ(hello->protocol, kProtocolVersion);
   EXPECT_EQ(hello->client, 0xC1U);
   EXPECT_EQ(hello->token, "token");
-  EXPECT_EQ(hello->release, "");
+  EXPECT_EQ(hello->release, "0.8.0");
   EXPECT_EQ(welcome->name, "n1");
   EXPECT_TRUE(welcome->takes_runs);
+  EXPECT_EQ(welcome->release, "");
 }
 
-// Some requests are written in another form today, so each frame must be read as a sample of its own.
+// A request may be written in another form today, so each frame must be read as a sample of its own.
 TEST(ReleasedFrames, RequestsAreReadAsBefore) {
   WireCodec codec;
   std::set<std::string> written;
@@ -40,8 +41,8 @@ TEST(ReleasedFrames, RequestsAreReadAsBefore) {
     ASSERT_TRUE(codec.encode(request, 7, 9, bytes).ok());
     written.insert(bytes);
   }
-  const std::vector<std::string> released = released_frames("client/frames_0.7.0.txt", "request");
-  ASSERT_EQ(released.size(), 76U);
+  const std::vector<std::string> released = released_frames("client/frames_0.8.0.txt", "request");
+  ASSERT_EQ(released.size(), 77U);
 
   for (size_t i = 0; i < released.size(); ++i) {
     const Result<ClientRequest> read = codec.decode_client_request(frame_at_start(released[i]));
@@ -60,7 +61,7 @@ TEST(ReleasedFrames, RepliesAreWrittenAndReadAsBefore) {
     codec.encode(reply, 7, bytes);
     written.insert(bytes);
   }
-  const std::vector<std::string> released = released_frames("client/frames_0.7.0.txt", "reply");
+  const std::vector<std::string> released = released_frames("client/frames_0.8.0.txt", "reply");
   ASSERT_EQ(released.size(), 46U);
 
   for (size_t i = 0; i < released.size(); ++i) {
@@ -69,10 +70,6 @@ TEST(ReleasedFrames, RepliesAreWrittenAndReadAsBefore) {
     std::string again;
     codec.encode(*read, 7, again);
     EXPECT_TRUE(written.contains(again)) << i;
-    // Release 0.7.0 adds digests and partitions to these replies, which none of its clients uses.
-    if (holds_body<Survey>(read->body) || holds_body<CutReport>(read->body) ||
-        std::holds_alternative<EncodedExport>(read->body))
-      continue;
     EXPECT_EQ(again, released[i]) << i;
   }
 }
