@@ -91,41 +91,40 @@ NodeSecurity::Sources Node::security_sources() {
 }
 
 Ports::Parts Node::port_parts() {
-  return {
-      .service = *this,
-      .counts = request_counts_,
-      .gatekeeper = security_.access().gatekeeper(),
-      .welcome = [this] { return welcome(); },
-      .http_hosts = settings_.http_hosts,
-      .http_idle_timeout = settings_.options.http_idle_timeout,
-      .resp = {
-          .ring = [this] { return ring(); },
-          .token = settings_.life.token,
-          .node_name = identity_.name,
-          .cross_key = settings_.options.resp_cross_key,
-          .why_not_ready = [this] { return why_not_ready(); },
-          .programs = &programs_,
-          .slow_log = &slow_log_,
-          .strict_select = settings_.options.resp_strict_select,
-          .own_address = [this] { return settings_.resp_address; },
-          .sentinel_view =
-              [this] {
-                if (member_ == nullptr) return SentinelView();
-                return sentinel_view(others_of_site(*member_), member_->view(), settings_.resp_address,
-                                     why_not_ready().empty(), !why_cut_off(life_->ring_view()).empty());
-              },
-          .why_clients_should_leave = [this] { return why_clients_should_leave(); },
-          .estimate_size =
-              [this](const BucketDescription& bucket) {
-                const BucketUsage::KeyEstimate size = monitor_.estimate_keys(bucket);
-                return RespKeyspace{size.keys, size.expiring_keys};
-              },
-          .counts = &resp_counts_,
-          .warnings = &client_warnings_,
-          .process = settings_.process_usage},
-      .reception = *this,
-      .guard = security_.guard(),
-      .links = link_callbacks()};
+  return {.service = *this,
+          .counts = request_counts_,
+          .gatekeeper = security_.access().gatekeeper(),
+          .welcome = [this] { return welcome(); },
+          .http_hosts = settings_.http_hosts,
+          .http_idle_timeout = settings_.options.http_idle_timeout,
+          .resp = {.ring = [this] { return ring(); },
+                   .token = settings_.life.token,
+                   .node_name = identity_.name,
+                   .cross_key = settings_.options.resp_cross_key,
+                   .why_not_ready = [this] { return why_not_ready(); },
+                   .programs = &programs_,
+                   .slow_log = &slow_log_,
+                   .strict_select = settings_.options.resp_strict_select,
+                   .own_address = [this] { return settings_.resp_address; },
+                   .sentinel_view =
+                       [this] {
+                         if (member_ == nullptr) return SentinelView();
+                         return sentinel_view(others_of_site(*member_), member_->view(),
+                                              settings_.resp_address, why_not_ready().empty(),
+                                              !why_cut_off(life_->ring_view()).empty());
+                       },
+                   .why_clients_should_leave = [this] { return why_clients_should_leave(); },
+                   .estimate_size =
+                       [this](const BucketDescription& bucket) {
+                         const BucketUsage::KeyEstimate size = monitor_.estimate_keys(bucket);
+                         return RespKeyspace{size.keys, size.expiring_keys};
+                       },
+                   .counts = &resp_counts_,
+                   .warnings = &client_warnings_,
+                   .process = settings_.process_usage},
+          .reception = *this,
+          .guard = security_.guard(),
+          .links = link_callbacks()};
 }
 
 void Node::set_addresses(Address peer_address, Address client_address) {

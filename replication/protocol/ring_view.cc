@@ -102,9 +102,7 @@ std::optional<NodeId> RingView::first_owner(Partition partition, SiteNumber site
 
 std::optional<RingView::Route> RingView::route_to_first_owner(Partition partition, SiteNumber site,
                                                               std::span<const NodeId> declined) const {
-  const auto can_relay = [this](NodeId node) {
-    return node != self_ && answers(node);
-  };
+  const auto can_relay = [this](NodeId node) { return node != self_ && answers(node); };
   std::optional<NodeId> relay;
   if (!view_.indirect.empty()) relay = first_owner_that(can_relay, partition, site, {});
   if (planted(Plant::kNoRelay)) relay.reset();

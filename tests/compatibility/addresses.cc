@@ -76,8 +76,8 @@ void take_public_addresses() {
   take_addresses(&ComparisonReport::matches);
   take_addresses(&Context::bytes, &Context::empty);
   take_addresses(&Cut::id, &Cut::survey, &Cut::take);
-  take_addresses(&Db::client_address, &Db::close, &Db::epoch, &Db::http_address, &Db::leave, &Db::name, &Db::open,
-                 &Db::peer_address, &Db::reload_tls, &Db::resp_address);
+  take_addresses(&Db::client_address, &Db::close, &Db::epoch, &Db::http_address, &Db::leave, &Db::name,
+                 &Db::open, &Db::peer_address, &Db::reload_tls, &Db::resp_address);
   take_addresses(&GetResult::found);
   take_addresses(&GroupChange::deleted);
   take_addresses(&HashRing::add_node, &HashRing::node_for, &HashRing::nodes_for, &HashRing::remove_node,
@@ -101,8 +101,8 @@ void take_public_addresses() {
                  &Status::reason, &Status::revision, &Status::to_string, &Status::with_index,
                  &Status::with_message, &Status::with_operation_id, &Status::with_reason,
                  &Status::with_revision);
-  take_addresses(&Store::bucket, &Store::exists, &Store::get_many, &Store::increment, &Store::modify, &Store::put_many,
-                 &Store::scan_all, &Store::transact);
+  take_addresses(&Store::bucket, &Store::exists, &Store::get_many, &Store::increment, &Store::modify,
+                 &Store::put_many, &Store::scan_all, &Store::transact);
   take_addresses(&SurveyedClock::now_ms);
   take_addresses(&Transaction::get, &Transaction::put, &Transaction::remove, &Transaction::update);
   take_addresses(&VerifyReport::status);

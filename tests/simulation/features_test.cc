@@ -15,7 +15,8 @@ namespace {
 
 Features features_of_0_7() {
   Features features = standard_features();
-  features.insert({"cluster-secret", "consistent-buckets", "cuts", "fingerprints", "sites", "tls", "vote-batches"});
+  features.insert(
+      {"cluster-secret", "consistent-buckets", "cuts", "fingerprints", "sites", "tls", "vote-batches"});
   return features;
 }
 
@@ -58,7 +59,9 @@ class MixedReleases : public testing::Test {
     return outcome.value_or(corruption("no answer"));
   }
   const Ring& ring_at(uint32_t number) { return ring_.node(number).life()->ring(); }
-  const ClusterView& view_at(uint32_t number) { return ring_.node(number).life()->ring_view().cluster_view(); }
+  const ClusterView& view_at(uint32_t number) {
+    return ring_.node(number).life()->ring_view().cluster_view();
+  }
   NodeId id_of(uint32_t number) { return ring_.node(number).identity().node; }
   bool was_told_to_upgrade(const std::string& name) const {
     return trace_.str().find(

@@ -111,9 +111,8 @@ void add_decoder(RequestDecoders& decoders) {
 const RequestDecoders& request_decoders() {
   static const auto* const decoders = [] {
     auto* by_field = new RequestDecoders;
-    AdminRequest::each_kind([by_field]<class Request>(std::type_identity<Request>) {
-      add_decoder<Request>(*by_field);
-    });
+    AdminRequest::each_kind(
+        [by_field]<class Request>(std::type_identity<Request>) { add_decoder<Request>(*by_field); });
     return by_field;
   }();
   return *decoders;

@@ -22,8 +22,8 @@ inline constexpr size_t kReplyBytesMax = size_t{80} << 20;
 // First message of a client.
 struct Hello {
   uint32_t protocol = kProtocolVersion;
-  uint64_t client = 0;       // random bits: the client of its operation ids
-  std::string token = {};    // an API token; empty: none
+  uint64_t client = 0;              // random bits: the client of its operation ids
+  std::string token = {};           // an API token; empty: none
   std::string release = version();  // It is empty from a client before 0.8.0, which a node refuses.
 };
 
@@ -34,8 +34,8 @@ struct Welcome {
   NodeId node;
   std::string name;
   Boot boot;
-  SiteNumber site = kFirstSite;  // The node is in this site. It is kNoSite while its site has no copies.
-  bool takes_runs = true;        // A client refuses a node without it, which is older than 0.7.0.
+  SiteNumber site = kFirstSite;     // The node is in this site. It is kNoSite while its site has no copies.
+  bool takes_runs = true;           // A client refuses a node without it, which is older than 0.7.0.
   std::string release = version();  // It is empty from a node before 0.9.0.
 };
 
