@@ -62,11 +62,11 @@ TEST_F(BusyHash, IsDeletedThroughAnOwnerThatHasNotGotItYet) {
   EXPECT_EQ(updater_.call({"HEXISTS cart user"}), Lines{":0"});
 }
 
-// All announcements to that owner get lost.
+// That owner is never asked for a permit, so it hears of no update.
 TEST_F(BusyHash, LosesItsOldFieldToADeleteThroughAnOwnerThatKnowsOfNoUpdates) {
   const std::string name = ring_.node(owners_[2]).name();
   ring_.network().set_interceptor([name](const SimulatedNetwork::Way& way, const Frame& frame, const auto&) {
-    return way.to == name && frame.type == FrameType::kUpdatesAnnounced;
+    return way.to == name && frame.type == FrameType::kPermitWanted;
   });
 
   for (int round = 0; round < 10; ++round) {
