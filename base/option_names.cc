@@ -49,6 +49,7 @@ constexpr std::array kPythonCalls = {
     PythonCall{"bucket create NAME --conflict consistent", R"(create_bucket(NAME, conflict="consistent"))"},
     PythonCall{"bucket create * --conflict consistent", R"(create_bucket("*", conflict="consistent"))"},
     PythonCall{"bucket create NAME --separator /", R"(create_bucket(NAME, separator="/"))"},
+    PythonCall{"bucket create NAME --force", "create_bucket(NAME, force=True)"},
     PythonCall{"bucket create", "create_bucket"},
     PythonCall{R"(bucket set "" --max-size SIZE)", R"(change_bucket("", max_bytes=SIZE))"},
     PythonCall{"bucket set * --max-size SIZE", R"(change_bucket("*", max_bytes=SIZE))"},

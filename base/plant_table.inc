@@ -162,6 +162,8 @@ RINGKV_PLANT(kKeepFoldedShares, "keep-folded-shares", "a join keeps the shares t
 // Dropped buckets
 RINGKV_PLANT(kReuseDroppedBucket, "reuse-dropped-bucket", "a bucket made again gets no new generation",
              "simulation:DroppedBuckets.StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds")
+RINGKV_PLANT(kReuseNameEarly, "reuse-name-early", "a dropped name is reused before all members know of the drop",
+             "simulation:DroppedBuckets.LoseNoPutThatACutOffNodeAcknowledgesAfterTheNameIsReused")
 RINGKV_PLANT(kFullBucketRefusesAll, "full-bucket-refuses-all", "a full bucket refuses deletes too",
              "simulation:FullBuckets.TakeDeletesAndThenWritesAgain")
 RINGKV_PLANT(kStoreDroppedRecords, "store-dropped-records", "late records of a dropped bucket are stored",

@@ -20,6 +20,7 @@ struct BucketOptions {
   bool has_conflict = false;
   bool exist_ok = false;
   bool change_existing = false;
+  bool force = false;
   std::chrono::milliseconds timeout = kRequestTimeoutDefault;
 };
 
@@ -46,7 +47,7 @@ bool has_bucket_settings(const BucketInfo& bucket, const BucketChange& change) {
 
 // Programs call this at each start, so it changes the ring only if a setting differs.
 Status create_or_change_bucket(Admin& admin, const BucketOptions& wanted) {
-  require_ok(admin.create_bucket_if_missing(wanted.bucket));
+  require_ok(admin.create_bucket_with(wanted.bucket, {.if_missing = true, .force = wanted.force}));
   const Result<std::vector<BucketInfo>> buckets = admin.buckets();
   if (buckets.status().code() == StatusCode::kForbidden)
     return admin.change_bucket(wanted.bucket.name, wanted.change);
@@ -137,12 +138,15 @@ ringkv_code_t ringkv_bucket_options_set_change_existing(ringkv_bucket_options_t*
   return set(options, __func__, [&](auto& to) { to.change_existing = change != 0; });
 }
 
+ringkv_code_t ringkv_bucket_options_set_force(ringkv_bucket_options_t* options, int force) {
+  return set(options, __func__, [&](auto& to) { to.force = force != 0; });
+}
+
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error) {
   return call_on_bucket(store, name, options, error, [](ringkv::Admin& admin, const auto& wanted) {
     if (wanted.change_existing) return ringkv::c_api::create_or_change_bucket(admin, wanted);
-    return wanted.exist_ok ? admin.create_bucket_if_missing(wanted.bucket)
-                           : admin.create_bucket(wanted.bucket);
+    return admin.create_bucket_with(wanted.bucket, {.if_missing = wanted.exist_ok, .force = wanted.force});
   });
 }
 

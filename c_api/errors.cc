@@ -17,6 +17,7 @@ static_assert(static_cast<int>(StatusCode::kConditionFailed) == RINGKV_CONDITION
 static_assert(static_cast<int>(StatusReason::kOutOfBounds) == RINGKV_REASON_OUT_OF_BOUNDS);
 static_assert(static_cast<int>(StatusReason::kAtomicUnsupported) == RINGKV_REASON_ATOMIC_UNSUPPORTED);
 static_assert(static_cast<int>(StatusReason::kIndexBuilding) == RINGKV_REASON_INDEX_BUILDING);
+static_assert(static_cast<int>(StatusReason::kDropUnconfirmed) == RINGKV_REASON_DROP_UNCONFIRMED);
 
 // These are handed out when there is no memory for a new error. The message is short enough to need none.
 ringkv_error_t* static_error(ringkv_code_t code) {

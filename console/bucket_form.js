@@ -14,10 +14,12 @@ import { request } from "./request.js";
 
 // A change is answered when every member has it. The node gives up first, so that its reason is shown.
 const CHANGE_TIMEOUT_S = 15;
+const FORCE_RISK = "Until these members learn of the drop, the writes that they acknowledge are lost.";
 const SIZE_NEEDED = "Give a size above zero with its unit, such as 500MB or 10GiB.";
 
 /** @type {[RegExp, string, string][]} */
 const WORDINGS = [
+  [/created yet: (.*) may not know/, "name", "$1 may not know yet that a bucket with this name was dropped."],
   [/field ttl|--ttl/, "ttl", TIME_NEEDED],
   [/field max_size/, "max-size", SIZE_NEEDED],
   [/separator/, "separator", "Give one ASCII character, such as / or :."],
@@ -135,6 +137,7 @@ export class BucketForm {
   #problem = new FormProblem("bucket-problem");
   /** @type {Set<string>} the names of the controls that the user has typed into */
   #touched = new Set();
+  #force = choice("Create it anyway", FORCE_RISK, { type: "checkbox", name: "force" });
   #cancel = html("button", { type: "button", class: "button" }, "Cancel");
   #submit = html("button", { class: "button primary" });
 
@@ -172,6 +175,7 @@ export class BucketForm {
       document.addEventListener("loggedin", () => this.#dialog.showModal(), { once: true });
     });
     this.#form.addEventListener("input", (event) => this.#touched.add(attributeAt(event, "name") ?? ""));
+    this.#form.querySelector("#bucket-name")?.addEventListener("input", () => this.#force.remove());
     this.#form.addEventListener("change", () => this.#followKind());
     this.#form.addEventListener("submit", (event) => {
       event.preventDefault();
@@ -234,6 +238,7 @@ export class BucketForm {
     const name = this.#text("name");
     Object.assign(json, { name, conflict: this.#text("conflict") });
     if (this.#text("separator") !== "") json.separator_b64 = btoa(unescaped(this.#text("separator")));
+    if (this.#text("force") !== "") Object.assign(json, { force: true });
     await request("POST", "buckets", options);
     return `Created ${name}.`;
   }
@@ -250,6 +255,7 @@ export class BucketForm {
       this.#onSent(result);
       return;
     }
+    if (result.reason === "DROP_UNCONFIRMED") this.#form.querySelector(".labelled")?.after(this.#force);
     const problem = problemOf(result);
     if (this.#dialog.isConnected) this.#problem.show(problem);
     else this.#onSent(`The request failed: ${problem.message}`);

@@ -116,15 +116,43 @@ void AdminService::serve(const Requester& requester, const ClientBuckets&, Time)
   replies_.answer(requester, {}, bucket_infos(life_.ring().description()));
 }
 
+// The second half of the time is left for the change, or for the refusal to reach the client.
 void AdminService::serve(const Requester& requester, const ClientCreateBucket& request, Time deadline) {
-  RingEdit create = new_bucket(request.bucket);
-  if (request.unless_dropped) {
-    create = [create, name = request.bucket.name](const RingDescription& ring) -> Result<RingDescription> {
-      if (ring.find_bucket(name) != nullptr || !may_have_been_dropped(ring, name)) return create(ring);
+  if (refused_for_lack_of_voters(requester)) return;
+  const Time now = environment_.clock.now();
+  create_bucket(requester, request, now + (deadline - now) / 2, deadline);
+}
+
+void AdminService::create_bucket(const Requester& requester, const ClientCreateBucket& request,
+                                 Time asks_until, Time deadline) {
+  member_.change_and_spread_ring(creation_of(request), deadline, [=, this](const Status& created) {
+    if (created.reason() != StatusReason::kDropUnconfirmed || environment_.clock.now() >= asks_until)
+      return replies_.answer(requester, created);
+    member_.spread_ring(asks_until, [=, this](const Status& spread) {
+      if (!spread.ok()) return replies_.answer(requester, created);
+      const auto can_be_asked = [this](const Member& one) { return member_.view().is_reachable(one.node); };
+      const bool may_ask_again =
+          std::ranges::all_of(unaware_of_drop(life_.ring().description(), known_epochs()), can_be_asked);
+      create_bucket(requester, request, may_ask_again ? asks_until : environment_.clock.now(), deadline);
+    });
+  });
+}
+
+// The name is checked at each try, because another drop may come first.
+RingEdit AdminService::creation_of(const ClientCreateBucket& request) const {
+  return [this, request](const RingDescription& ring) -> Result<RingDescription> {
+    const std::string& name = request.bucket.name;
+    Result<RingDescription> next = new_bucket(request.bucket)(ring);
+    if (!next.ok() || request.force) return next;
+    if (request.unless_dropped && may_have_been_dropped(ring, name))
       return invalid_argument(cat("a bucket ", name, " may have been dropped"));
-    };
-  }
-  change_buckets(requester, std::move(create), deadline);
+    if (Status status = check_name_is_free(ring, name, known_epochs()); !status.ok()) return status;
+    return next;
+  };
+}
+
+EpochOfMember AdminService::known_epochs() const {
+  return [this](NodeId node) { return member_.epoch_of(node); };
 }
 
 void AdminService::serve(const Requester& requester, const ClientChangeBucket& request, Time deadline) {

@@ -80,6 +80,11 @@ class AdminService {
   void change_ring(const Requester& requester, RingEdit edit, Time deadline);
   // Answers only when the other members know of the change too.
   void change_buckets(const Requester& requester, RingEdit edit, Time deadline);
+  // If a member may not know that the name was dropped, this asks the members until `asks_until`.
+  void create_bucket(const Requester& requester, const ClientCreateBucket& request, Time asks_until,
+                     Time deadline);
+  RingEdit creation_of(const ClientCreateBucket& request) const;
+  EpochOfMember known_epochs() const;
   void apply(const ClientFault& fault, const Member* peer);
 
   Environment& environment_;

@@ -30,11 +30,11 @@ AuditSubject subject_for(const ClientCreateBucket& create) {
   const BucketInfo& bucket = create.bucket;
   AuditSubject subject{
       .target = bucket.name,
-      .detail =
-          cat("conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ", bucket.ttl_ms,
-              bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
-              bucket.scope == Scope::kLocal ? ", scope local" : "",
-              bucket.max_bytes == 0 ? "" : cat(", max_bytes ", bucket.max_bytes))};
+      .detail = cat(
+          "conflict ", bucket.conflict, ", r ", bucket.r, ", w ", bucket.w, ", ttl_ms ", bucket.ttl_ms,
+          bucket.separator.empty() ? "" : ", separator " + display_key(bucket.separator),
+          bucket.scope == Scope::kLocal ? ", scope local" : "",
+          bucket.max_bytes == 0 ? "" : cat(", max_bytes ", bucket.max_bytes), create.force ? ", force" : "")};
   add_audited_indexes(bucket.indexes, subject.detail);
   return subject;
 }

@@ -13,7 +13,7 @@ constexpr std::array kSentReasons = {
     StatusReason::kOutOfBounds,  StatusReason::kAtomicUnsupported, StatusReason::kAtomicTooLarge,
     StatusReason::kCutLost,      StatusReason::kNoSuchIndex,       StatusReason::kIndexBuilding,
     StatusReason::kCutBusy,      StatusReason::kRecordTooLarge,    StatusReason::kOutcomeLost,
-    StatusReason::kNodeLeft};
+    StatusReason::kNodeLeft,     StatusReason::kDropUnconfirmed};
 
 StatusReason sent_reason_with_number(uint32_t number) {
   const auto found = std::find_if(kSentReasons.begin(), kSentReasons.end(), [number](StatusReason reason) {

@@ -111,12 +111,25 @@ struct ClientFault {
 struct ClientCreateBucket {
   BucketInfo bucket;
   bool unless_dropped = false;  // Only within a node. It refuses a name that may have been dropped.
+  bool force = false;           // It reuses a dropped name although a member may not know of the drop.
 
   static constexpr RequestTraits kTraits{.name = "bucket-create",
                                          .effect = Effect::kChange,
                                          .role = Role::kAdmin,
-                                         .wire = {.field = 11, .content = WireContent::kOnlyField}};
-  static void fields(auto& self, auto field) { field(self.bucket, {}); }
+                                         .wire = {.field = 11, .content = WireContent::kFields}};
+  // Released programs read the first nine fields as a BucketInfo (report_fields.h).
+  static void fields(auto& self, auto field) {
+    field(self.bucket.name, {.number = 1});
+    field(self.bucket.conflict, {.number = 2});
+    field(self.bucket.r, {.number = 3});
+    field(self.bucket.w, {.number = 4});
+    field(self.bucket.ttl_ms, {.number = 5});
+    field(self.bucket.separator, {.number = 6});
+    field(self.bucket.scope, {.number = 7});
+    field(self.bucket.max_bytes, {.number = 8});
+    field(self.bucket.indexes, {.number = 9});
+    field(self.force, {.number = 10});
+  }
 };
 
 struct ClientChangeBucket {

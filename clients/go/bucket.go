@@ -32,6 +32,10 @@ type BucketConfig struct {
 
 	ChangeExisting bool     // It is like ExistOK, but the bucket gets the settings that are not zero.
 	Indexes        *Indexes // It is a pointer, so that a BucketConfig can be compared with ==.
+
+	// Force reuses a dropped name even if a member may not know of the drop. That member may then acknowledge
+	// writes that are lost. Without Force, the Error has the Reason "DROP_UNCONFIRMED".
+	Force bool
 }
 
 // CreateBucket returns once every member serves the bucket. It needs the role admin if it changes something.
@@ -48,6 +52,9 @@ func (s *Store) CreateBucket(ctx context.Context, name string, config BucketConf
 	}
 	if config.Scope != "" {
 		body["scope"] = config.Scope
+	}
+	if config.Force {
+		body["force"] = true
 	}
 	var indexes Indexes
 	if config.Indexes != nil && len(*config.Indexes) > 0 {

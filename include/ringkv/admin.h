@@ -27,6 +27,13 @@ struct ScrubOptions {
   std::function<bool(const ScrubReport&)> on_progress = {};
 };
 
+struct CreateBucketOptions {
+  bool if_missing = false;  // as in Admin::create_bucket_if_missing
+  // Creates the bucket even if a member may not know that its name was dropped. That member may then
+  // acknowledge writes that are lost.
+  bool force = false;
+};
+
 class Admin {
  public:
   explicit Admin(Store& store, std::chrono::milliseconds timeout = kRequestTimeoutDefault)
@@ -46,12 +53,14 @@ class Admin {
   // Of the node named, or of the one asked.
   Result<Statistics> statistics(std::string_view node = "", bool reset_latencies = false);
   Result<std::vector<BucketInfo>> buckets();
-  // Once this has returned OK, every member serves requests for the bucket. If the name was dropped before, a
-  // member that has been cut off since then still writes to the old bucket (docs/deleting.md).
+  // Once this has returned OK, every member serves requests for the bucket. FORBIDDEN with
+  // StatusReason::kDropUnconfirmed: the name was dropped, and a member may not know that (docs/deleting.md).
   Status create_bucket(const BucketInfo& bucket);
   // Also succeeds if the bucket exists with this conflict rule and separator. It then gets the indexes that
   // it lacks, and its other settings stay.
   Status create_bucket_if_missing(const BucketInfo& bucket);
+  // Like create_bucket(), with options.
+  Status create_bucket_with(const BucketInfo& bucket, const CreateBucketOptions& options);
   // Absent fields stay as they are. The separator and the way conflicts are resolved can't be changed.
   using BucketChange = ringkv::BucketChange;
   Status change_bucket(std::string_view name, const BucketChange& change);

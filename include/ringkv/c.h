@@ -120,7 +120,8 @@ enum {
   RINGKV_REASON_CUT_BUSY = 27,
   RINGKV_REASON_RECORD_TOO_LARGE = 28,
   RINGKV_REASON_OUTCOME_LOST = 29,
-  RINGKV_REASON_NODE_LEFT = 30
+  RINGKV_REASON_NODE_LEFT = 30,
+  RINGKV_REASON_DROP_UNCONFIRMED = 31
 };
 
 // "UNAVAILABLE" and so on, or "?" for a number that is not a code. The string is static.
@@ -362,6 +363,9 @@ ringkv_code_t ringkv_bucket_options_add_index(ringkv_bucket_options_t* options, 
 ringkv_code_t ringkv_bucket_options_set_exist_ok(ringkv_bucket_options_t* options, int exist_ok);
 // Like exist_ok, but an existing bucket gets the settings that were set in these options.
 ringkv_code_t ringkv_bucket_options_set_change_existing(ringkv_bucket_options_t* options, int change);
+// Creates the bucket even if a member may not know that its name was dropped. That member may then
+// acknowledge writes that are lost (docs/deleting.md).
+ringkv_code_t ringkv_bucket_options_set_force(ringkv_bucket_options_t* options, int force);
 ringkv_code_t ringkv_bucket_options_set_timeout(ringkv_bucket_options_t* options, uint64_t ms);
 
 // For the waits, which take NULL for the defaults. See ringkv::WaitOptions (ringkv/wait.h).
@@ -786,7 +790,8 @@ ringkv_code_t ringkv_start_scan(ringkv_queue_t* queue, uint64_t tag, ringkv_scan
 
 // ---- Buckets
 
-// Once this call has succeeded, every member serves the bucket. A change needs the role admin.
+// Once this call has succeeded, every member serves the bucket. A change needs the role admin. A dropped name
+// is refused with RINGKV_REASON_DROP_UNCONFIRMED while a member may not know of the drop.
 ringkv_code_t ringkv_create_bucket(ringkv_store_t* store, const char* name,
                                    const ringkv_bucket_options_t* options, ringkv_error_t** error);
 // Changes those of r, w, ttl, scope and max_bytes that were set, and adds or drops the given indexes. A

@@ -66,9 +66,10 @@ enum class StatusReason : uint8_t {
   kIndexBuilding = 25,      // Too few members have finished building the index. Try again later.
   kNeedsPeerAddress = 26,   // Db::open has no peer address for a store whose cluster has other members.
   kCutBusy = 27,            // Other clients are taking or keeping moments. Try again in a second.
-  kRecordTooLarge = 28,  // A scan has met a key whose siblings are too large to send. Replace or delete it.
-  kOutcomeLost = 29,     // No repetition can tell whether the write was applied. Get the key to see.
-  kNodeLeft = 30,        // The Db has left its cluster, or is about to, so trying again can't help.
+  kRecordTooLarge = 28,   // A scan has met a key whose siblings are too large to send. Replace or delete it.
+  kOutcomeLost = 29,      // No repetition can tell whether the write was applied. Get the key to see.
+  kNodeLeft = 30,         // The Db has left its cluster, or is about to, so trying again can't help.
+  kDropUnconfirmed = 31,  // A bucket's name can't be reused yet, because a member may not know of its drop.
 };
 
 class [[nodiscard]] Status {

@@ -369,6 +369,7 @@ void ClusterMember::on_gossip(NodeId from, GossipMessage message) {
           } else if constexpr (std::is_same_v<Body, EpochHeld>) {
             roll_call_.on(from, body);
             roll_call_.advance(register_.electorate(), now, outbox);
+            if (body.lineage == ring().description().lineage) epochs_held_[from] = body.epoch;
             spread_.on(from, body);
             vote_gate_.on_held(from, body);
             advance_spread(outbox);
@@ -679,12 +680,23 @@ void ClusterMember::change_and_spread_ring(RingEdit edit, Time deadline, RingCha
   change_ring(std::move(edit), deadline, [this, deadline, done = std::move(done)](Status status) {
     if (planted(Plant::kAnswerBeforeSpread)) return done(std::move(status));
     if (!status.ok() || others_.empty()) return done(std::move(status));
-    spread_.add(register_.electorate(), environment_.clock.now(), deadline, done);
-    // Not with_outbox(), because the changer is still in its own call.
-    GossipOutbox outbox;
-    advance_spread(outbox);
-    data_plane_.perform(outbox);
+    spread_ring(deadline, done);
   });
+}
+
+void ClusterMember::spread_ring(Time deadline, RingSpread::Done done) {
+  spread_.add(register_.electorate(), environment_.clock.now(), deadline, std::move(done));
+  // Not with_outbox(), because the changer may still be in its own call.
+  GossipOutbox outbox;
+  advance_spread(outbox);
+  data_plane_.perform(outbox);
+}
+
+uint64_t ClusterMember::epoch_of(NodeId node) const {
+  if (node == self()) return ring().epoch();
+  const PeerState* state = gossip_->find(node);
+  const auto held = epochs_held_.find(node);
+  return std::max(state == nullptr ? 0 : state->epoch, held == epochs_held_.end() ? 0 : held->second);
 }
 
 void ClusterMember::advance_spread(GossipOutbox& outbox) {
@@ -809,6 +821,7 @@ void ClusterMember::forget_removed(const std::vector<NodeId>& before) {
   sync_progress_.keep_members(ring().description());
   for (const NodeId node : removed) {
     health_log_.forget(node);
+    epochs_held_.erase(node);
     callbacks_.on_removed(
         node, not_found(cat("node ", hex(node.value), " is no longer a member of this cluster as of epoch ",
                             ring().epoch())));

@@ -94,6 +94,10 @@ class ClusterMember final : private ClusterGreetings::Observer {
   void use_feature(const std::string& feature, Time deadline, RingChanger::Done done);
   // Like change_ring, but `done` also waits until the other members have the new ring (ring_spread.h).
   void change_and_spread_ring(RingEdit edit, Time deadline, RingChanger::Done done);
+  // Waits until the other members have the present ring, as change_and_spread_ring does.
+  void spread_ring(Time deadline, RingSpread::Done done);
+  // Returns the latest epoch that a member has reported to hold, or 0.
+  uint64_t epoch_of(NodeId node) const;
   void fail_all(const Status& why);
   // Waits until a majority of the voters has said that it holds no later ring than this node.
   void call_roll(RollCall::Read read);
@@ -218,8 +222,9 @@ class ClusterMember final : private ClusterGreetings::Observer {
   ClusterView view_;
   bool is_view_calm_ = false;  // It was made while every member was alive and reachable.
   std::map<NodeId, Time> down_since_;
-  std::vector<NodeId> others_;  // members of the ring, without this node
-  std::set<NodeId> behind_;     // welcomed this node by an older ring
+  std::map<NodeId, uint64_t> epochs_held_;  // from each member's last EpochHeld, which is sooner than gossip
+  std::vector<NodeId> others_;              // members of the ring, without this node
+  std::set<NodeId> behind_;                 // welcomed this node by an older ring
   Time ticks_at_{};
   HealthLog health_log_{environment_.log};
   Time state_updated_at_{};

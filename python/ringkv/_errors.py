@@ -62,6 +62,7 @@ class Reason(enum.Enum):
     RECORD_TOO_LARGE = 28
     OUTCOME_LOST = 29
     NODE_LEFT = 30
+    DROP_UNCONFIRMED = 31
 
 
 class Error(Exception):

@@ -36,7 +36,7 @@ _SETTERS: dict[str, dict[type, str]] = {
         c_char_p: "set_bucket set_operation_id set_index set_after",
     },
     "wait_options": {c_uint32: "set_members", c_uint64: "set_timeout", c_char_p: "set_member"},
-    "bucket_options": {c_int: "set_exist_ok set_change_existing set_scope", c_uint32: "set_r set_w",
+    "bucket_options": {c_int: "set_exist_ok set_change_existing set_force set_scope", c_uint32: "set_r set_w",
                        c_uint64: "set_ttl set_max_bytes set_timeout",
                        c_char_p: "set_conflict"},
     "backup_options": {c_int: "set_full set_strict set_moment", c_uint32: "set_keep", c_uint64: "set_bytes_per_second",

@@ -362,7 +362,8 @@ class Store(Addresses):
     def create_bucket(self, name: str, *, separator: Key | None = None, conflict: Conflict | None = None,
                       r: int | None = None, w: int | None = None, ttl: Duration | None = None, exist_ok: bool = False,
                       change_existing: bool = False, scope: Scope | None = None, max_bytes: int | None = None,
-                      indexes: Mapping[str, Sequence[str]] | None = None, timeout: Duration | None = None) -> None:
+                      indexes: Mapping[str, Sequence[str]] | None = None, force: bool = False,
+                      timeout: Duration | None = None) -> None:
         """Creates a bucket. A separator of one byte, such as "/", makes it ordered. A change needs the role admin.
 
         `conflict` is "siblings", "lww" or "consistent". Only a consistent bucket has revisions and conditions. It
@@ -374,11 +375,14 @@ class Store(Addresses):
         then adds the indexes that the bucket lacks, and leaves its other settings as they are. `change_existing` works
         like `exist_ok`, but applies the settings that are not None.
 
+        A dropped name is refused with Reason.DROP_UNCONFIRMED while a member may not know of the drop. `force` creates
+        the bucket anyway, and that member may then acknowledge writes that are lost.
+
         The call returns once every member serves the bucket.
         """
         options = options_of("bucket_options", separator=separator, conflict=conflict, r=r, w=w, ttl=ttl,
                              exist_ok=exist_ok, change_existing=change_existing, scope=scope, max_bytes=max_bytes,
-                             timeout=timeout)
+                             force=force, timeout=timeout)
         add_indexes(options, indexes)
         call(lib.ringkv_create_bucket, self._handle, string_of("name", name), options)
 

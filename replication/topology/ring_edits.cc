@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/plants.h"
+#include "base/ring/dropped_buckets.h"
 #include "base/ring/sites.h"
 #include "base/text.h"
 #include "replication/topology/member_tables.h"
@@ -252,6 +253,27 @@ RingEdit changed_bucket(std::string_view name, const BucketChange& change) {
 
 RingEdit dropped_bucket(std::string_view name) {
   return [name = std::string(name)](const RingDescription& ring) { return without_bucket(ring, name); };
+}
+
+// A lost member never serves again.
+std::vector<Member> unaware_of_drop(const RingDescription& ring, const EpochOfMember& epoch_of) {
+  std::vector<Member> unaware;
+  for (const Member& member : ring.members) {
+    if (!member.lost && epoch_of(member.node) < ring.last_drop_epoch) unaware.push_back(member);
+  }
+  return unaware;
+}
+
+Status check_name_is_free(const RingDescription& ring, std::string_view name, const EpochOfMember& epoch_of) {
+  if (planted(Plant::kReuseNameEarly)) return {};
+  if (!may_have_been_dropped(ring, name)) return {};
+  const std::vector<Member> unaware = unaware_of_drop(ring, epoch_of);
+  if (unaware.empty()) return {};
+  return forbidden(cat("bucket ", display_key(name), " can't be created yet: ", names_of(unaware),
+                       " may not know that a bucket of this name was dropped, and could acknowledge writes "
+                       "that are then lost. Try again when all members are up, or accept that risk with "
+                       "`kvctl bucket create NAME --force`"))
+      .with_reason(StatusReason::kDropUnconfirmed);
 }
 
 RingEdit renewed(Boot boot) {

@@ -19,6 +19,16 @@ RingEdit new_bucket(const BucketInfo& bucket);
 RingEdit changed_bucket(std::string_view name, const BucketChange& change);
 RingEdit dropped_bucket(std::string_view name);
 
+// Returns the latest epoch that a member is known to have on its disk, or 0.
+using EpochOfMember = std::function<uint64_t(NodeId)>;
+
+// Returns the members that may not know of the latest drop. The ring has the epoch of no other drop.
+std::vector<Member> unaware_of_drop(const RingDescription& ring, const EpochOfMember& epoch_of);
+
+// Refuses with kDropUnconfirmed if the name may have been dropped, and a member may not know that. Such a
+// member would acknowledge writes to the old bucket, which its clients can't tell from the new one.
+Status check_name_is_free(const RingDescription& ring, std::string_view name, const EpochOfMember& epoch_of);
+
 // Changes nothing but the epoch, and names the boot that needs this. A ring without a consistent bucket stays
 // as it is.
 RingEdit renewed(Boot boot);

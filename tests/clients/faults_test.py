@@ -52,6 +52,19 @@ class Faults(TestCase):
             node.start()
             self.cluster.wait_all_up()
 
+    def test_a_name_that_a_member_may_still_serve_is_reused_only_by_force(self):
+        def reuse(db):
+            bucket = {"name": f"{db.client}-again", "bucket": None}
+            db("create_bucket", **bucket)
+            db("drop_bucket", **bucket)
+            with self.assert_error("FORBIDDEN", outcome="failed", reason="DROP_UNCONFIRMED"):
+                db("create_bucket", exist_ok=True, **bucket)
+            db("create_bucket", exist_ok=True, force=True, **bucket)
+            db("put", key=b"k", value=b"v", bucket=bucket["name"])
+
+        with self.ended(self.nodes[-1], signal.SIGTERM):
+            self.at_once(reuse, self.drivers())
+
     @contextlib.contextmanager
     def counting(self):
         loads = [Counting(db, self.id().encode(), bucket) for db in self.drivers(route=False)

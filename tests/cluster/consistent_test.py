@@ -216,7 +216,7 @@ class UnderLoad(ConsistentCase):
             self.ctl(n1, "put", key, "other", bucket="other")
         self.kill(n3)
         self.ctl(n1, "bucket", "drop", "other", "--yes", bucket="")
-        self.ctl(n1, "bucket", "create", "other", "--conflict", "consistent", bucket="")
+        self.ctl(n1, "bucket", "create", "other", "--conflict", "consistent", "--force", bucket="")
         n3.start()
         self.ctl(n3, "put", RESTING[0], "first", "--if-absent", bucket="other")
         self.assertEqual(self.ctl(n2, "scan", bucket="other").stdout.split(), [RESTING[0].encode()])

@@ -5,8 +5,8 @@ import signal
 import subprocess
 import unittest
 
-from processes import (BIN, DONE, FAILED, LONG, NOT_FOUND, WRONG_USE, Cluster, Node, cut_off, heal, statistic,
-                       wait_converged, wait_until)
+from processes import (BIN, DONE, FAILED, FORBIDDEN, LONG, NOT_FOUND, WRONG_USE, Cluster, Node, cut_off, heal,
+                       statistic, wait_converged, wait_until)
 from single_node_test import WithNode, b64, line_of
 
 AWKWARD_KEYS = ["café".encode(), b"two\nlines", b"back\\x41slash", b" space ", b"\xff\r"]
@@ -131,7 +131,7 @@ class Dropping(unittest.TestCase):
 
             self.assertEqual((dropped["erased"], dropped["working"], dropped["unknown"]), (402, [], ["n3"]))
             self.ctl(n2, "bucket", "drop", "b", "--yes")
-            self.ctl(n2, "bucket", "create", "b", "--conflict", "lww")
+            self.ctl(n2, "bucket", "create", "b", "--conflict", "lww", "--force")
             self.ctl(n2, "--bucket", "b", "put", "k1", "new")
             n3.start()
             wait_converged(n1)
@@ -145,6 +145,30 @@ class Dropping(unittest.TestCase):
             n3.end()
             cluster.wait_for({"n1": "up", "n2": "down", "n3": "down"})
             self.assertIn(b"majority", self.ctl(n1, "bucket", "drop", "b", "--yes", code=FAILED).stderr)
+
+    def test_a_dropped_name_is_reused_only_when_every_member_knows_of_the_drop(self):
+        with Cluster(3, flags=("--partitions", "64")) as cluster:
+            n1, n2, n3 = cluster.live()
+            self.ctl(n1, "bucket", "create", "b")
+            self.ctl(n1, "bucket", "drop", "b", "--yes")
+            self.ctl(n2, "bucket", "create", "b")
+            self.ctl(n1, "--bucket", "b", "put", "old", "v", "--w", "3")
+            backups = n1.directory / "backups"
+            self.ctl(n1, "backup", "create", backups)
+            cut_off(cluster, "n3")
+            cluster.wait_for({"n1": "up", "n2": "up", "n3": "down"}, [n1, n2])
+            self.ctl(n1, "bucket", "drop", "b", "--yes")
+
+            for words in (("bucket", "create", "b"), ("bucket", "create", "b", "--if-missing"),
+                          ("restore", backups, "--bucket", "b")):
+                self.assertRegex(self.ctl(n2, *words, code=FORBIDDEN).stderr, rb": n3 may not know .* --force")
+
+            heal(n1)
+            heal(n3)
+            cluster.wait_all_up()
+            self.ctl(n2, "bucket", "create", "b")
+            self.ctl(n3, "--bucket", "b", "put", "new", "v")
+            self.assertEqual(self.ctl(n1, "--bucket", "b", "scan").stdout, b"new\n")
 
 
 class Outage(unittest.TestCase):

@@ -98,6 +98,22 @@ class Pages(unittest.TestCase):
         self.submit("Created names.")
         self.assertEqual(self.stored("names", "conflict", "w"), ["consistent", 0])
 
+    def test_a_dropped_name_is_reused_too_early_only_on_request(self):
+        self.create("again")
+        self.addCleanup(self.cluster.wait_all_up)
+        self.addCleanup(self.cluster["n3"].start)
+        self.cluster["n3"].end()
+        self.assertEqual(request(self.node, "DELETE", "/v1/buckets/again").status, 200)
+        self.open("/buckets")
+        self.browser.page("click", "#create-bucket")
+        self.browser.page("fill", "#bucket-name", "again")
+        self.assertEqual(self.browser.each("[name=force]", "e.checked"), [])
+
+        self.browser.page("click", "#bucket-form .primary")
+        self.browser.wait_for_text("#bucket-name + .problem", "n3 may not know")
+        self.browser.page("check", "[name=force]")
+        self.submit("Created again.")
+
     def test_a_change_sends_only_what_was_edited(self):
         self.create("sessions", ttl="1500ms", r=1)
         self.open("/buckets")

@@ -54,6 +54,13 @@ class DroppedBuckets : public testing::Test {
     EXPECT_EQ(drop("b"), Status());
     create("b");
   }
+  Status try_to_create(uint32_t number, const std::string& name) {
+    return ask(number, ClientCreateBucket{{.name = name}}).status;
+  }
+  void drop_and_create_by_force() {
+    EXPECT_EQ(drop("b"), Status());
+    EXPECT_EQ(ask(1, ClientCreateBucket{.bucket = {.name = "b"}, .force = true}).status, Status());
+  }
   Keys keys_in(uint32_t number, const std::string& bucket) {
     const ClientReply reply = ask(number, ClientScan{.bucket = bucket});
     if (!reply.status.ok()) return {reply.status.to_string()};
@@ -62,11 +69,14 @@ class DroppedBuckets : public testing::Test {
     return keys;
   }
 
-  void isolate_n3() {
+  void cut_links_of_n3() {
     for (const char* other : {"n1", "n2"}) {
       ring_.network().cut({"n3", other});
       ring_.network().cut({other, "n3"});
     }
+  }
+  void isolate_n3() {
+    cut_links_of_n3();
     ring_.pass(std::chrono::seconds(10));
   }
   void start(uint32_t number) {
@@ -125,7 +135,7 @@ TEST_F(DroppedBuckets, StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds) {
   ASSERT_GT(life(1).hints().total().hints + life(2).hints().total().hints, 0U);
   ring_.node(3).kill();
 
-  drop_and_create();
+  drop_and_create_by_force();
   ASSERT_EQ(put(1, "b", "old7", 2), Status());
   EXPECT_TRUE(ring_.pass_until([&] {
     return life(1).hints().total().hints + life(2).hints().total().hints == 1;
@@ -140,12 +150,75 @@ TEST_F(DroppedBuckets, StayEmptyWhenANodeReturnsWithWritesThatOnlyItHolds) {
 
 TEST_F(DroppedBuckets, DoNotTakeWritesFromANodeThatMissedTheDrop) {
   isolate_n3();
-  drop_and_create();
+  drop_and_create_by_force();
   fill(3, "stale", 20, 1);
 
   ring_.network().heal_all();
 
   expect_everywhere({});
+}
+
+// The test follows a refusal as an operator would, so only a lost put makes it fail.
+TEST_F(DroppedBuckets, LoseNoPutThatACutOffNodeAcknowledgesAfterTheNameIsReused) {
+  isolate_n3();
+  ASSERT_EQ(drop("b"), Status());
+  if (!try_to_create(1, "b").ok()) {
+    ring_.network().heal_all();
+    ring_.pass(std::chrono::seconds(15));
+    ASSERT_EQ(try_to_create(1, "b"), Status());
+    isolate_n3();
+  }
+
+  ASSERT_EQ(put(3, "b", "acknowledged", 1), Status());
+  ring_.network().heal_all();
+
+  expect_everywhere({"acknowledged"});
+}
+
+TEST_F(DroppedBuckets, KeepTheirNameWhileAMemberMayNotKnowOfTheDrop) {
+  isolate_n3();
+  ASSERT_EQ(drop("b"), Status());
+
+  for (const uint32_t number : {1, 2}) {
+    const Status refusal = try_to_create(number, "b");
+    EXPECT_EQ(refusal.code(), StatusCode::kForbidden);
+    EXPECT_EQ(refusal.reason(), StatusReason::kDropUnconfirmed);
+    EXPECT_TRUE(refusal.message().contains(": n3 may not know")) << refusal.message();
+  }
+  EXPECT_EQ(try_to_create(1, "another"), Status());
+}
+
+TEST_F(DroppedBuckets, KeepTheirNameBeforeAnybodyHasNoticedThatAMemberIsCutOff) {
+  cut_links_of_n3();
+  ASSERT_EQ(drop("b"), Status());
+
+  const Status refusal = try_to_create(2, "b");
+
+  EXPECT_TRUE(refusal.message().contains(": n3 may not know")) << refusal.to_string();
+}
+
+TEST_F(DroppedBuckets, FreeTheirNameAtEveryMemberAtOnceIfAllAreUp) {
+  for (const uint32_t number : {1, 2, 3}) {
+    ASSERT_EQ(drop("b"), Status());
+    EXPECT_EQ(try_to_create(number, "b"), Status()) << "at n" << number;
+  }
+}
+
+TEST_F(DroppedBuckets, FreeTheirNameWhenAFarMemberHasAnswered) {
+  for (const char* other : {"n1", "n2"}) ring_.network().delay({other, "n3"}, std::chrono::milliseconds(300));
+  ring_.pass(std::chrono::seconds(30));
+  ASSERT_EQ(drop("b"), Status());
+
+  EXPECT_EQ(try_to_create(2, "b"), Status());
+}
+
+TEST_F(DroppedBuckets, FreeTheirNameIfAMemberGoesDownAfterItHasReportedTheDrop) {
+  ASSERT_EQ(drop("b"), Status());
+  ring_.pass(std::chrono::seconds(5));
+  ring_.node(3).kill();
+  ring_.pass(std::chrono::seconds(10));
+
+  EXPECT_EQ(try_to_create(2, "b"), Status());
 }
 
 TEST_F(DroppedBuckets, NeverShowAPutThatWasUnderWayDuringTheDrop) {

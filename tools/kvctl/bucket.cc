@@ -47,8 +47,8 @@ int run_create_bucket(Session& session, const CreateBucketVerb& verb) {
     if (!number.ok()) return fail(number.status());
     *count = *number;
   }
-  const Status status = verb.if_missing ? session.admin().create_bucket_if_missing(bucket)
-                                        : session.admin().create_bucket(bucket);
+  const Status status =
+      session.admin().create_bucket_with(bucket, {.if_missing = verb.if_missing, .force = verb.force});
   return status.ok() ? kDone : fail(status);
 }
 
@@ -164,6 +164,9 @@ void add_bucket_creation(CommandLine& line, CLI::App& bucket) {
   create.add_flag(
       "--if-missing", asked.if_missing,
       "Also succeed if the bucket exists with this --conflict and --separator. Its other settings then stay");
+  create.add_flag("--force", asked.force,
+                  "Reuse the name of a dropped bucket even if a member may not know of the drop. Until that "
+                  "member learns of it, the writes that it acknowledges are lost");
   line.when_given(create, [&]() -> Verb {
     asked.bucket.name = line.words(create)[0];
     if (ttl) asked.bucket.ttl_ms = static_cast<uint64_t>(ttl->count());

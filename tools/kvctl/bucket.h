@@ -12,6 +12,7 @@ namespace ringkv::tools {
 struct CreateBucketVerb {
   BucketInfo bucket;
   bool if_missing = false;
+  bool force = false;
 };
 
 struct ChangeBucketVerb {

@@ -72,8 +72,8 @@ std::optional<Status> match_bucket(Admin& admin, const std::vector<BucketInfo>& 
 }
 
 // Without the right to list buckets, the node decides whether the declaration changes anything.
-Status declare_unlisted(Admin& admin, const BucketInfo& wanted) {
-  Status created = admin.create_bucket(wanted);
+Status declare_unlisted(Admin& admin, const BucketInfo& wanted, bool force) {
+  Status created = admin.create_bucket_with(wanted, {.force = force});
   if (created.reason() != StatusReason::kBucketExists) return created;
   return add_missing_indexes(admin, {.name = wanted.name}, wanted.indexes);
 }
@@ -134,15 +134,21 @@ Result<std::vector<BucketInfo>> Admin::buckets() {
   return result_from<std::vector<BucketInfo>>(ask({ClientBuckets{}, {}}));
 }
 
-Status Admin::create_bucket(const BucketInfo& bucket) { return ask({ClientCreateBucket{bucket}, {}}).status; }
+Status Admin::create_bucket(const BucketInfo& bucket) { return create_bucket_with(bucket, {}); }
 
 Status Admin::create_bucket_if_missing(const BucketInfo& bucket) {
+  return create_bucket_with(bucket, {.if_missing = true});
+}
+
+Status Admin::create_bucket_with(const BucketInfo& bucket, const CreateBucketOptions& options) {
+  const ClientCreateBucket create{.bucket = bucket, .force = options.force};
+  if (!options.if_missing) return ask({create, {}}).status;
   // Looking first needs no change of the ring, so it also works while members are down.
   const Result<std::vector<BucketInfo>> before = buckets();
-  if (before.status().code() == StatusCode::kForbidden) return declare_unlisted(*this, bucket);
+  if (before.status().code() == StatusCode::kForbidden) return declare_unlisted(*this, bucket, options.force);
   if (!before.ok()) return before.status();
   if (const std::optional<Status> match = match_bucket(*this, *before, bucket)) return *match;
-  Status created = create_bucket(bucket);
+  Status created = ask({create, {}}).status;
   if (created.reason() == StatusReason::kBucketExists && bucket.indexes.empty()) return {};
   if (created.code() != StatusCode::kInvalidArgument) return created;
   // Another program may have created the bucket meanwhile, with other indexes or settings.

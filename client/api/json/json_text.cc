@@ -237,6 +237,7 @@ std::string error_json(const Status& status) {
   if (!status.operation_id().empty()) error["operation_id"] = status.operation_id();
   if (status.reason() == StatusReason::kBucketExists) error["reason"] = "BUCKET_EXISTS";
   if (status.reason() == StatusReason::kBucketFull) error["reason"] = "BUCKET_FULL";
+  if (status.reason() == StatusReason::kDropUnconfirmed) error["reason"] = "DROP_UNCONFIRMED";
   if (status.reason() == StatusReason::kOutOfBounds) error["reason"] = "OUT_OF_BOUNDS";
   if (status.reason() == StatusReason::kNoSuchIndex) error["reason"] = "NO_SUCH_INDEX";
   if (status.reason() == StatusReason::kIndexBuilding) error["reason"] = "INDEX_BUILDING";

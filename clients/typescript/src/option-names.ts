@@ -29,7 +29,7 @@ export const WATCH: Names<options.WatchOptions> = { ...CALL, after: true };
 export const LOCK: Names<options.LockOptions> = { ...CALL, lease: true, wait: true, owner: true };
 export const BUCKET: Names<options.BucketOptions> = {
   timeout: true, signal: true, conflict: true, separator: true, r: true, w: true, ttl: true, scope: true, existOk: true,
-  changeExisting: true, indexes: true,
+  changeExisting: true, indexes: true, force: true,
 };
 export const BUCKET_CHANGE: Names<options.BucketChange> =
   { timeout: true, signal: true, r: true, w: true, ttl: true, scope: true, maxBytes: true, indexes: true };

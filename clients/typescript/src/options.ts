@@ -154,11 +154,16 @@ export interface BucketOptions extends Omit<CallOptions, "bucket"> {
   existOk?: boolean;
   /** It is like `existOk`, but the bucket gets the settings that this call gives. */
   changeExisting?: boolean;
+  /**
+   * Reuses a dropped name even if a member may not know of the drop. That member may then acknowledge writes that are
+   * lost. Without it, the error has the reason "DROP_UNCONFIRMED".
+   */
+  force?: boolean;
 }
 
 /** Absent settings stay as they are. A `ttl` or `maxBytes` of 0 removes that limit. */
 export interface BucketChange
-  extends Omit<BucketOptions, "conflict" | "separator" | "indexes" | "existOk" | "changeExisting"> {
+  extends Omit<BucketOptions, "conflict" | "separator" | "indexes" | "existOk" | "changeExisting" | "force"> {
   maxBytes?: number;
   /** Adds the indexes that have fields, and drops those that are null. The members build an index in the background. */
   indexes?: Readonly<Record<string, readonly string[] | null>>;

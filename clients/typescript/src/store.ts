@@ -183,7 +183,8 @@ export class Store {
     const ttl = optional(duration, "ttl", options.ttl);
     const separator_b64 = optional(base64, "separator", options.separator);
     const indexes = optional(definitions, "indexes", options.indexes);
-    const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64, indexes });
+    const force = options.force || undefined; // Nodes of release 0.8.0 refuse the field.
+    const body = JSON.stringify({ name, conflict, r, w, scope, ttl, separator_b64, indexes, force });
     const call = this.#call({ bucket: "", timeout, signal }, names.CALL);
     try {
       await this.#cluster.writeOnce(call, { method: "POST", path: "/v1/buckets", body });

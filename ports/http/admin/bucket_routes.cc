@@ -98,8 +98,9 @@ void handle_create_bucket(const HttpCallPtr& call, JsonFields& fields) {
   bucket.conflict = fields.text("conflict").value_or(bucket.conflict);
   if (bucket.conflict != "siblings" && bucket.conflict != "lww" && bucket.conflict != "consistent")
     fields.refuse("conflict", cat("must be siblings, lww or consistent, not ", display_key(bucket.conflict)));
+  const bool force = fields.flag("force");
   if (call->failed(fields.status())) return;
-  make_change(call, ClientCreateBucket{bucket},
+  make_change(call, ClientCreateBucket{.bucket = bucket, .force = force},
               [call, bucket] { call->respond({.status = 201, .body = bucket_json(bucket)}); });
 }
 
@@ -154,10 +155,10 @@ HttpRoute for_any_token(HttpRoute route) {
 
 void add_bucket_routes(HttpRoutes& routes) {
   routes.add({.method = "GET", .path = "/v1/buckets", .role = Role::kMonitor, .handle = handle_list_buckets});
-  routes.add(for_any_token(admin_route(
-      "POST", "/v1/buckets",
-      {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},
-      handle_create_bucket)));
+  routes.add(for_any_token(admin_route("POST", "/v1/buckets",
+                                       {"name", "conflict", "r", "w", "ttl", "scope", "max_size", "separator",
+                                        "separator_b64", "indexes", "force"},
+                                       handle_create_bucket)));
   routes.add(for_any_token(
       admin_route("PATCH", "/v1/buckets/{name}",
                   {"conflict", "r", "w", "ttl", "scope", "max_size", "separator", "separator_b64", "indexes"},

@@ -57,6 +57,7 @@ type request struct {
 	OrderedBy   string   `json:"ordered_by"`
 	KeysOnly    bool     `json:"keys_only"`
 	Change      bool     `json:"change_existing"`
+	Force       bool     `json:"force"`
 	ExistOK     bool     `json:"exist_ok"`
 	PageSize    *int     `json:"page_size"`
 	LeaveAfter  int      `json:"leave_after"`
@@ -315,7 +316,8 @@ func (r request) call(ctx context.Context) (any, error) {
 		return nil, db.Close()
 	case "create_bucket":
 		config := ringkv.BucketConfig{Conflict: ringkv.Conflict(r.Conflict), Separator: r.OrderedBy,
-			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change, ExistOK: r.ExistOK, Indexes: &ringkv.Indexes{}}
+			TTL: ms(or(r.TTL, 0)), ChangeExisting: r.Change, ExistOK: r.ExistOK, Force: r.Force,
+			Indexes: &ringkv.Indexes{}}
 		for _, index := range r.Indexes {
 			(*config.Indexes)[index.Name] = index.Fields
 		}

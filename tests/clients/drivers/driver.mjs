@@ -59,7 +59,7 @@ function optionsOf(json) {
     start: bytes(json.start), until: bytes(json.until), reverse: json.reverse, keysOnly: json.keys_only,
     pageSize: json.page_size, limit: json.limit, maxBytes: json.max_bytes, changeExisting: json.change_existing,
     existOk: json.exist_ok, index: json.index, equal: json.equal?.map(indexValueOf), indexes: indexesOf(json.indexes),
-    entries: json.names?.map(bytes), r: json.r, scope: json.scope,
+    entries: json.names?.map(bytes), r: json.r, scope: json.scope, force: json.force,
     ...(json.index && { start: indexValueOf(json.start_value), until: indexValueOf(json.until_value) }),
   };
 }
