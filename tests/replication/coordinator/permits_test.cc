@@ -20,10 +20,10 @@ namespace ringkv {
 namespace {
 
 using std::chrono::milliseconds;
-using Wait = ringkv::Permits::Wait;
+using Wait = Permits::Wait;
 
 // The three owners of one partition, in their order. Their messages wait until a test delivers them.
-class Permits : public testing::Test {
+class OwnerPermits : public testing::Test {
  protected:
   static constexpr size_t kOwners = 3;
 
@@ -32,8 +32,8 @@ class Permits : public testing::Test {
 
     RingView view;
     RequestNumbers numbers;
-    ringkv::Permits permits{view, numbers};
-    ringkv::Permits::Writes writes;
+    Permits permits{view, numbers};
+    Permits::Writes writes;
   };
   struct Letter {
     size_t from = 0;
@@ -41,7 +41,7 @@ class Permits : public testing::Test {
     Message message;
   };
 
-  Permits() {
+  OwnerPermits() {
     for (const uint16_t position : ring_.read_list(0))
       owners_.push_back(std::make_unique<Owner>(ring_.member(position).node, ring_));
     for (size_t owner = 0; owner < kOwners; ++owner) set_view(owner, {});
@@ -123,19 +123,19 @@ class Permits : public testing::Test {
   Time now_{std::chrono::hours(1)};
 };
 
-TEST_F(Permits, AreNotNeededInABucketWithoutUpdates) {
+TEST_F(OwnerPermits, AreNotNeededInABucketWithoutUpdates) {
   for (size_t owner = 0; owner < kOwners; ++owner) EXPECT_EQ(try_write(owner), Wait::kNothing);
   EXPECT_TRUE(mail_.empty());
 }
 
-TEST_F(Permits, CostNoMessageWhileOneOwnerWrites) {
+TEST_F(OwnerPermits, CostNoMessageWhileOneOwnerWrites) {
   begin_update(0);
 
   EXPECT_EQ(try_update(0), Wait::kNothing);
   EXPECT_TRUE(mail_.empty());
 }
 
-TEST_F(Permits, AreGivenOnceTheEarlierWritesHaveEnded) {
+TEST_F(OwnerPermits, AreGivenOnceTheEarlierWritesHaveEnded) {
   begin_update(0);
 
   EXPECT_EQ(try_write(1), Wait::kSilentOwner);
@@ -148,7 +148,7 @@ TEST_F(Permits, AreGivenOnceTheEarlierWritesHaveEnded) {
   EXPECT_EQ(try_write(1), Wait::kNothing);
 }
 
-TEST_F(Permits, ThatTwoOwnersWantAtOnceGoToBothInTurn) {
+TEST_F(OwnerPermits, ThatTwoOwnersWantAtOnceGoToBothInTurn) {
   try_update(0);
   try_update(1);
   std::vector<size_t> writers;
@@ -166,7 +166,7 @@ TEST_F(Permits, ThatTwoOwnersWantAtOnceGoToBothInTurn) {
   EXPECT_EQ(writers.size(), 2U);
 }
 
-TEST_F(Permits, OfASilentOwnerAreAwaitedOnlyForASecond) {
+TEST_F(OwnerPermits, OfASilentOwnerAreAwaitedOnlyForASecond) {
   try_update(0);
 
   pass(milliseconds(990));
@@ -175,7 +175,7 @@ TEST_F(Permits, OfASilentOwnerAreAwaitedOnlyForASecond) {
   EXPECT_EQ(try_update(0), Wait::kNothing);
 }
 
-TEST_F(Permits, OfAnOwnerWhoseWritesHangAreAwaitedLongerButNotForEver) {
+TEST_F(OwnerPermits, OfAnOwnerWhoseWritesHangAreAwaitedLongerButNotForEver) {
   begin_update(0);
   try_update(1);
   deliver_all();
@@ -186,7 +186,7 @@ TEST_F(Permits, OfAnOwnerWhoseWritesHangAreAwaitedLongerButNotForEver) {
   EXPECT_EQ(try_update(1), Wait::kNothing);
 }
 
-TEST_F(Permits, AreAskedForAgainIfTheRequestIsLost) {
+TEST_F(OwnerPermits, AreAskedForAgainIfTheRequestIsLost) {
   try_update(0);
   mail_.clear();
 
@@ -196,7 +196,7 @@ TEST_F(Permits, AreAskedForAgainIfTheRequestIsLost) {
   EXPECT_EQ(try_update(0), Wait::kNothing);
 }
 
-TEST_F(Permits, AreAskedForAgainAfterAnOwnersRestart) {
+TEST_F(OwnerPermits, AreAskedForAgainAfterAnOwnersRestart) {
   begin_update(0);
 
   owners_[0]->permits.on_boot(node(1));
@@ -204,7 +204,7 @@ TEST_F(Permits, AreAskedForAgainAfterAnOwnersRestart) {
   EXPECT_EQ(try_update(0), Wait::kSilentOwner);
 }
 
-TEST_F(Permits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
+TEST_F(OwnerPermits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
   set_view(1, {.unreachable = {node(0)}});
   begin_update(1);
   end_writes(1);
@@ -214,7 +214,7 @@ TEST_F(Permits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
   EXPECT_NE(try_update(1), Wait::kNothing);
 }
 
-TEST_F(Permits, AreNotResetWithAMemberOfThePreviousRelease) {
+TEST_F(OwnerPermits, AreNotResetWithAMemberOfThePreviousRelease) {
   owners_[0]->permits.reset();
   set_view(0, {.not_upgraded = {node(1)}});
 
@@ -226,7 +226,7 @@ TEST_F(Permits, AreNotResetWithAMemberOfThePreviousRelease) {
 }
 
 // Messages overtake each other, come twice or get lost. No time passes, so no owner is given up.
-TEST_F(Permits, NeverLetTwoOwnersWriteAtOnce) {
+TEST_F(OwnerPermits, NeverLetTwoOwnersWriteAtOnce) {
   constexpr size_t kMailMax = 12;
   SeededRandom random(1);
   int writes = 0;
