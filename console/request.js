@@ -12,7 +12,8 @@ export let latestBoot = "";
 export class RequestError extends Error {
   /**
    * @param {number} status of the answer, or 0 if there was none
-   * @param {{message: string, code?: string, reason?: string, outcome?: string, revision?: number}} error as the node sends it
+   * @param {{message: string, code?: string, reason?: string, outcome?: string, revision?: number}} error
+   *   as the node sends it
    */
   constructor(status, { message, code, reason, outcome, revision }) {
     super(message);
