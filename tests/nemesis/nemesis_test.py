@@ -62,6 +62,13 @@ class Runs(unittest.TestCase):
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"checked: \d+ calls beside a sick node")
 
+    @unittest.skipIf(ONCE, "for --all")
+    def test_planned_events_fail_no_request_and_undo_no_write(self):
+        run = self.nemesis("--planned", "all", "--minutes", "0.1", "--no-tls", "--seed", "1")
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertIn("faults: 1 join, 1 leave, 6 restart\n", run.stdout)
+        self.assertRegex(run.stdout, r"checked: the order of [1-9]\d* writes")
+
     def test_registers_in_an_lww_bucket_are_rejected(self):
         """It needs no fault, because some clients write twice after one get, and such a bucket takes both writes."""
         run = self.nemesis("--minutes", "0.08", "--faults", "none", "--no-tls", "--seed", "1", "--workloads",
