@@ -290,9 +290,9 @@ RINGKV_PLANT(kWriteWithoutPermit, "write-without-permit", "a write waits for no 
 RINGKV_PLANT(kGivePermitEarly, "give-permit-early", "an owner gives a permit before its writes have been answered",
              "simulation:Races.WithABucketsFirstUpdateEndAsSomeOrderWould simulation:Handover.WaitsForTheWritesOfAStoppingOwner")
 RINGKV_PLANT(kKeepGivenPermit, "keep-given-permit", "an owner goes on writing after it has given the permit",
-             "replication:Permits.NeverLetTwoOwnersWriteAtOnce")
+             "replication:OwnerPermits.NeverLetTwoOwnersWriteAtOnce")
 RINGKV_PLANT(kKeepPermitsOfOldBoot, "keep-permits-of-old-boot", "a restarted owner isn't told that a bucket takes updates",
-             "replication:Permits.AreAskedForAgainAfterAnOwnersRestart")
+             "replication:OwnerPermits.AreAskedForAgainAfterAnOwnersRestart")
 RINGKV_PLANT(kKeepPermitsOfOldRing, "keep-permits-of-old-ring", "permits outlast a change of the owners",
              "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
 RINGKV_PLANT(kForgetFormerOwner, "forget-former-owner", "a new owner doesn't wait for the one that it replaces",
@@ -304,11 +304,13 @@ RINGKV_PLANT(kStampReadFromBeforeStall, "stamp-read-from-before-stall", "an upda
 RINGKV_PLANT(kNoPermitsReset, "no-permits-reset", "a restarted owner stamps puts at once",
              "simulation:Handover.LetsARestartedOwnersDeleteWaitForTheSubstitute")
 RINGKV_PLANT(kIgnoreReturnedOwner, "ignore-returned-owner", "a substitute goes on until its own view shows the owner",
-             "replication:Permits.AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays")
+             "replication:OwnerPermits.AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays")
 RINGKV_PLANT(kPutHidesUpdate, "put-hides-update", "a put with a context hides an update that it has not seen",
              "simulation:Races.EndAsSomeOrderOfTheCallsWould simulation:StaleContexts.AreRefusedAfterEachKindOfUpdate")
 RINGKV_PLANT(kCheckOnlyOwnCopy, "check-only-own-copy", "an owner that has missed an update takes a stale context",
              "simulation:StaleContexts.AreRefusedByAnOwnerThatHasMissedTheUpdate")
+RINGKV_PLANT(kBlameWayForDialing, "blame-way-for-dialing", "probes from before a connection stood count against it",
+             "simulation:Handover.RefusesNoWriteAfterSlowGreetings")
 RINGKV_PLANT(kNoRelay, "no-relay", "both ends of a cut link act as the first owner",
              "simulation:FirstOwner.DecidesConditionsAloneWhileALinkIsCut")
 RINGKV_PLANT(kForwardToSilentOwner, "forward-to-silent-owner", "writes go on leaving for an owner that answers none",

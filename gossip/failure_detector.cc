@@ -130,6 +130,11 @@ void FailureDetector::on_greeted(NodeId node, uint64_t generation, Time now) {
     relayed_.erase(node);
     untried_.erase(node);
   }
+  // Nor do the probes from before a connection stood. A way that counts as broken stays so until it is tried.
+  if (way_to(node) == Way::kOpen && !planted(Plant::kBlameWayForDialing)) {
+    unheard_.erase(node);
+    for (Asked& asked : round_) asked.has_greeted = asked.has_greeted || asked.node == node;
+  }
   // Its trial may have found no connection.
   if (const auto untried = untried_.find(node); untried != untried_.end()) untried->second.reset();
 }
@@ -274,6 +279,7 @@ bool FailureDetector::answers_indirectly(NodeId node) const {
 
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
+    if (asked.has_greeted) continue;
     if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node];
     if (!asked.answered_directly && asked.answered) ++relayed_[asked.node];
   }

@@ -102,6 +102,7 @@ class FailureDetector {
     bool others_asked = false;
     bool answered = false;
     bool answered_directly = false;
+    bool has_greeted = false;  // The probe or its answer may have found no connection.
   };
   // A probe for another node.
   struct Relay {

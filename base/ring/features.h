@@ -56,7 +56,7 @@ inline constexpr const char* kSitesFeature = "sites";
 inline constexpr const char* kClusterSecretFeature = "cluster-secret";
 
 // Release 0.8.0 is the oldest peer, and the first that lists this feature. The ring never records it. Members
-// of 0.8.0 send UpdatesAnnounced, ForwardProbe and relayed writes only to those that list it.
+// of 0.8.0 send PermitWanted, ForwardProbe and relayed writes only to those that list it.
 inline constexpr const char* kFirstOwnerFeature = "first-owner";
 
 // ---- Members of release 0.8.0 lack this feature.

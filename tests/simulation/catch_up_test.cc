@@ -75,7 +75,18 @@ TEST_F(CatchUp, HintsAndAntiEntropyShareThePaceAndBringEverything) {
 
 TEST_F(CatchUp, SendsEachMissedWriteOnce) {
   miss_writes(200);
+  // Only n1 has hints, so n3 knows of them once n1 has answered a comparison. Chance decides whom it asks
+  // first.
+  bool has_n1_answered = false;
+  ring_.network().set_interceptor(
+      [&](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>& release) {
+        if (way.to != "n3" || frame.type != FrameType::kRoundDigests || has_n1_answered) return false;
+        has_n1_answered = way.from == "n1";
+        if (!has_n1_answered) ring_.world().events.after(std::chrono::seconds(1), release);
+        return !has_n1_answered;
+      });
   pass_under_load(std::chrono::seconds(5));
+  ring_.network().set_interceptor(nullptr);
   EXPECT_EQ(keys_at_n3(), 200U);
   EXPECT_EQ(hints_delivered(), 200U);
   const ConvergenceStatistics& statistics = ring_.node(3).life()->convergence().statistics();

@@ -48,6 +48,7 @@ TEST_F(Handover, WaitsForTheSubstituteAfterACrash) {
   let_second_owner_stand_in();
   hold_from(owners_[1], FrameType::kReplicaGet);
   const Answer earlier = send(owners_[1], append("b"));
+  ring_.pass(50ms);
   owner(0).start();
   ASSERT_TRUE(ring_.pass_until([this] { return owner(0).serving(); }));
 
@@ -76,6 +77,26 @@ TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
 
   expect_all_ok({earlier, later});
   EXPECT_EQ(get_at(owners_[1]).values, Values());
+}
+
+// The restarted node's first probes get lost, because its connections don't stand yet.
+TEST_F(Handover, RefusesNoWriteAfterSlowGreetings) {
+  for (Duration slow = 1100ms; slow < 3s; slow += 200ms) {
+    owner(0).stop();
+    ASSERT_TRUE(ring_.pass_until([this] { return !owner(0).running(); }));
+    hold_from(owners_[0], FrameType::kPeerHello);
+    owner(0).start();
+    ring_.pass(slow);
+    release();
+    ASSERT_TRUE(ring_.pass_until([this] { return owner(0).serving(); }));
+    const auto reaches_both = [this] {
+      return owner(0).can_reach(owner(1).node()) && owner(0).can_reach(owner(2).node());
+    };
+    ASSERT_TRUE(ring_.pass_until(reaches_both));
+
+    EXPECT_FALSE(ring_.pass_until([&] { return !reaches_both(); }, 3s)) << slow.count();
+    EXPECT_EQ(ask(owners_[0], append("b")).status, Status());
+  }
 }
 
 TEST_F(Handover, AfterAThawLosesNoAppend) {

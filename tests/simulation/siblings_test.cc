@@ -196,8 +196,11 @@ TEST_F(Siblings, KeepAValueThatHasChangedBeforeItsNewExpiry) {
     ASSERT_EQ(update({Change::expire(kHour)}), Status());
     const Values changed = values();
 
-    write(Delete(), seen);
+    const ClientReply removal = ask(ClientPut{.key = "k", .change = Delete(), .context = seen});
 
+    // An appended string is a plain value once it has a new expiry, so it can stay as a sibling.
+    const bool is_plain = change == Change::append("x");
+    EXPECT_EQ(removal.status.code(), is_plain ? StatusCode::kOk : StatusCode::kConditionFailed);
     EXPECT_EQ(values(), changed);
   }
 }

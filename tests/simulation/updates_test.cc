@@ -131,9 +131,12 @@ TEST_F(Updates, SeeWhatTheirOwnerHasMissed) {
   ring_.cut_off(first_);
   ring_.settle();
   update(second_, {Change::increment(10)});
-  // The second owner stays out of reach, so it can't hand the write over.
+  // The second owner stays out of reach, and anti-entropy doesn't bring the write either.
   ring_.network().heal_all();
   ring_.cut(first_, second_);
+  ring_.network().set_interceptor([](const SimulatedNetwork::Way&, const Frame& frame, const auto&) {
+    return frame.type == FrameType::kRoundCompare;
+  });
   const NodeId third = ring_.node(third_).identity().node;
   ASSERT_TRUE(ring_.pass_until([&] { return ring_.node(first_).can_reach(third); }));
   ASSERT_EQ(stored_at(first_).at(0).value, "1");

@@ -264,16 +264,20 @@ TEST(Flood, LeavesAQuietClientAlone) {
             1 + flood.served.size() + quiet.served.size() + neighbour.served.size() + leases.served.size());
 }
 
+// Returns the writes for each sync. The window of a node with a queue delay wanders, so that takes longer to
+// measure.
 double writes_with_syncs_of(Duration sync, Duration queue_delay) {
+  const bool has_window = queue_delay > Duration();
+  const int syncs = has_window ? 180 : 60;
   FloodedRing ring(queue_delay);
   ring.set_capacity(100'000);
   for (uint32_t number = 1; number <= 3; ++number) ring.node(number).delay_disk(Lane::kCommit, sync);
   auto& party = ring.party("load:1");
   ring.keep_in_flight(party, 1000);
-  ring.pass(sync * 60);
+  ring.pass(sync * (has_window ? 60 : 10));
   party.served.clear();
-  ring.pass(sync * 60);
-  return static_cast<double>(party.served.size());
+  ring.pass(sync * syncs);
+  return static_cast<double>(party.served.size()) / syncs;
 }
 
 TEST(Flood, TheDefaultDelayCostsLittleOnASlowDisk) {

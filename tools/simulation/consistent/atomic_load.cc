@@ -52,11 +52,12 @@ void AtomicLoad::ask(ClientRequest request, const Done& done) {
 void AtomicLoad::create_bucket(std::string_view name, const std::function<void()>& then) {
   BucketInfo bucket{.name = std::string(name), .separator = separator_text(separator_in_run(name))};
   bucket.conflict = "consistent";
-  ask({ClientCreateBucket{bucket}, kShopTimeout}, [this, name, then](const Status& status) {
-    // A try whose answer was lost may have made it.
-    if (status.ok() || status.code() == StatusCode::kInvalidArgument) return then();
-    create_bucket(name, then);
-  });
+  ask({ClientCreateBucket{.bucket = bucket, .force = true}, kShopTimeout},
+      [this, name, then](const Status& status) {
+        // A try whose answer was lost may have made it.
+        if (status.ok() || status.code() == StatusCode::kInvalidArgument) return then();
+        create_bucket(name, then);
+      });
 }
 
 void AtomicLoad::begin() {
