@@ -23,7 +23,8 @@ void read_and_remove(Store& store, std::string_view key, PutOptions options, uin
     with_context.context = std::move(read->context);
     store.remove(key, with_context, [&store, key, options, reply](Result<PutReceipt> removed) mutable {
       if (removed.status().code() != StatusCode::kConditionFailed) return reply(std::move(removed));
-      store.remove(key, options, std::move(reply));  // The key has had an update since the read.
+      // The key has had an update since. The store remembers its read, so this delete replaces that too.
+      store.remove(key, options, std::move(reply));
     });
   });
 }

@@ -58,10 +58,9 @@ Permits::Wait Permits::ask_for(const std::string& bucket, Partition partition, S
     if (permit.peer == view_.self() || (site != kNoSite && ring.site_of(position) != site)) return;
     if (!asks_.empty()) wait = std::max(wait, wait_for({{permit.peer}}));
     if (held == held_.end() || held->second.contains(permit)) return;
-    if (absent_.contains(permit.peer) && !view_.answers(permit.peer)) return;
+    if (!can_be_asked(permit)) return;
     const Subject subject{permit, bucket};
-    if (const auto [ask, is_new] = asks_.try_emplace(subject); is_new)
-      advance(subject, ask->second, now, outbox);
+    advance(subject, asks_[subject], now, outbox);
     wait = std::max(wait, wait_for(subject));
   });
   if (planted(Plant::kWriteWithoutPermit)) return Wait::kNothing;
@@ -73,6 +72,12 @@ Permits::Wait Permits::wait_for(const Subject& subject) const {
   if (ask == asks_.end() || !ask->second.awaited_since || absent_.contains(subject.permit.peer))
     return Wait::kNothing;
   return ask->second.has_reaction ? Wait::kEarlierWrites : Wait::kSilentOwner;
+}
+
+// An earlier owner whose connection stands may still be stamping. It must learn that it has a substitute.
+bool Permits::can_be_asked(const Permit& permit) const {
+  if (!absent_.contains(permit.peer) || view_.answers(permit.peer)) return true;
+  return permit.is_later_owner && view_.is_silent(permit.peer);
 }
 
 void Permits::end_write(WriteNumber write, Time now, MessageOutbox& outbox) {
@@ -160,18 +165,19 @@ void Permits::advance(Time now, MessageOutbox& outbox) {
   for (auto& [subject, ask] : asks_) advance(subject, ask, now, outbox);
 }
 
-// Sends or repeats the request. An absent node that can be reached gets it once, so that it knows when it
-// comes back.
+// Sends or repeats the request. It is not repeated to a node that answers nothing, because each copy makes
+// that node wait for this one.
 void Permits::advance(const Subject& subject, Ask& ask, Time now, MessageOutbox& outbox) {
   const NodeId peer = subject.permit.peer;
   const bool is_absent = absent_.contains(peer);
-  if ((is_absent && !view_.answers(peer)) || (!subject.bucket && !upgraded_.contains(peer))) return;
+  if (!can_be_asked(subject.permit) || (!subject.bucket && !upgraded_.contains(peer))) return;
 
   const bool is_owed = subject.bucket && debts_.contains(subject);
-  const Duration pause = kRepeatPause + 2 * view_.round_trip(peer);
+  const Duration pause = (is_absent ? kSilenceMax : kRepeatPause) + 2 * view_.round_trip(peer);
+  const bool is_overdue = now >= ask.sent_at + pause && (!is_absent || view_.answers(peer));
   if (is_owed) {
     ask.has_reaction = true;
-  } else if (ask.request == 0 || (!is_absent && now >= ask.sent_at + pause)) {
+  } else if (ask.request == 0 || is_overdue) {
     send(subject, ask, now, outbox);
   }
   if (is_absent) return;

@@ -113,6 +113,7 @@ class Permits {
   };
 
   Wait wait_for(const Subject& subject) const;
+  bool can_be_asked(const Permit& permit) const;
   void owe(const Subject& subject, Debt debt, Time now, MessageOutbox& outbox);
   void advance(Time now, MessageOutbox& outbox);
   void advance(const Subject& subject, Ask& ask, Time now, MessageOutbox& outbox);

@@ -135,6 +135,8 @@ class PutRequest {
   Time started() const { return started_; }
   // No step waits beyond this time for something that the write can do without.
   Time half_time() const { return half_time_; }
+  // After a wait for permits, the steps get half of the time that is left.
+  void renew_half_time(Time now) { half_time_ = now + (asked_.deadline - now) / 2; }
 
   // It is set from the moment at which the write has its permits until its answer. A rider has none.
   Permits::WriteNumber& write_number() { return write_number_; }

@@ -132,6 +132,7 @@ void Puts::begin(RequestNumber request, Moment moment, MessageOutbox& outbox) {
   auto* waiting = std::get_if<Waiting>(&put.stage());
   if (waiting == nullptr) return begin_update(request, moment, outbox);
   if (!take_permits(request, moment, outbox)) return;
+  put.renew_half_time(moment.now);
   StampDraft draft = std::move(waiting->draft);
   begin_put(request, std::move(draft), moment, outbox);
 }

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -91,6 +92,31 @@ TEST_F(StaleContexts, AreRefusedByAnOwnerThatHasMissedTheUpdate) {
 
   EXPECT_EQ(await(put).status.code(), StatusCode::kConditionFailed);
   EXPECT_EQ(get_at(1).values, Values{"6"});
+}
+
+TEST_F(StaleContexts, AreCheckedAfterALongWaitForASilentOwner) {
+  const GetResult stale = get_after(Change::set("5"));
+  hold([second = cat("n", owners_[1])](const SimulatedNetwork::Way& way, FrameType type) {
+    return way.to == second && (type == FrameType::kReplicaPut || type == FrameType::kRoundDigests);
+  });
+  ASSERT_EQ(ask(owners_[0], update(Change::increment())).status, Status());
+  ring_.node(owners_[0]).kill();
+  ring_.pass(100ms);
+  hold([](const SimulatedNetwork::Way&, FrameType type) {
+    return type == FrameType::kPermitGiven || type == FrameType::kRoundDigests ||
+           type == FrameType::kReplicaPut;
+  });
+  ring_.node(owners_[1]).freeze(1100ms);  // It must then reset its permits.
+  ring_.pass(1150ms);
+
+  std::optional<Status> answer;
+  ring_.node(owners_[1])
+      .submit(
+          write_over(stale, PutValue{"50"}), "puts",
+          [&answer](const ClientReply& reply) { answer = reply.status; }, 600ms);
+  ring_.pass(700ms);
+
+  EXPECT_EQ(answer.value_or(Status()).code(), StatusCode::kConditionFailed);
 }
 
 }  // namespace

@@ -214,6 +214,28 @@ TEST_F(OwnerPermits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
   EXPECT_NE(try_update(1), Wait::kNothing);
 }
 
+TEST_F(OwnerPermits, AreTakenFromAnOwnerThatOnlyItsSubstituteMisses) {
+  begin_update(0);
+  end_writes(0);
+  set_view(1, {.unreachable = {node(0)}, .silent = {node(0)}});
+
+  begin_update(1);
+
+  EXPECT_NE(try_update(0), Wait::kNothing);
+}
+
+TEST_F(OwnerPermits, AreAskedForAgainFromAnOwnerThatWasGivenUp) {
+  try_update(0);
+  pass(milliseconds(1000));
+  mail_.clear();
+  pass(milliseconds(1000));
+
+  EXPECT_EQ(try_update(0), Wait::kNothing);
+  deliver_all();
+
+  EXPECT_TRUE(owners_[1]->permits.takes_updates(bucket_));
+}
+
 TEST_F(OwnerPermits, AreNotResetWithAMemberOfThePreviousRelease) {
   owners_[0]->permits.reset();
   set_view(0, {.not_upgraded = {node(1)}});

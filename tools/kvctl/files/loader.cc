@@ -14,12 +14,13 @@ namespace {
 constexpr uint64_t kLoadBytesHeldMax = uint64_t{64} << 20;
 constexpr int kRepetitionsMax = 3;  // of a put with an unknown outcome, under its operation id
 
-// The entry itself is at fault: no other try and no other node will take it.
+// The entry itself is at fault: no other try and no other node will take it. Nor can a sibling be put
+// beside a value that a client has updated meanwhile.
 bool is_refusal(const Status& status) {
   if (status.reason() == StatusReason::kBucketFull || status.reason() == StatusReason::kNoSuchBucket)
     return false;
   return status.code() == StatusCode::kInvalidArgument || status.code() == StatusCode::kTooLarge ||
-         status.code() == StatusCode::kTooManySiblings;
+         status.code() == StatusCode::kTooManySiblings || status.code() == StatusCode::kConditionFailed;
 }
 
 Status refusal_of(const LoadEntry& entry, size_t values_stored, const Status& why) {
