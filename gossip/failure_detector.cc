@@ -130,13 +130,15 @@ void FailureDetector::on_greeted(NodeId node, uint64_t generation, Time now) {
     relayed_.erase(node);
     untried_.erase(node);
   }
-  // Nor do the probes from before a connection stood. A way that counts as broken stays so until it is tried.
-  if (way_to(node) == Way::kOpen && !planted(Plant::kBlameWayForDialing)) {
-    unheard_.erase(node);
-    for (Asked& asked : round_) asked.has_greeted = asked.has_greeted || asked.node == node;
-  }
   // Its trial may have found no connection.
   if (const auto untried = untried_.find(node); untried != untried_.end()) untried->second.reset();
+}
+
+// A way that counts as broken stays so until a probe is answered.
+void FailureDetector::on_connected(NodeId node) {
+  if (way_to(node) != Way::kOpen || planted(Plant::kBlameWayForDialing)) return;
+  unheard_.erase(node);
+  for (Asked& asked : round_) asked.was_dialing = asked.was_dialing || asked.node == node;
 }
 
 // Everything that comes in says that this node lives: a loop that is busy with messages isn't frozen.
@@ -279,7 +281,7 @@ bool FailureDetector::answers_indirectly(NodeId node) const {
 
 void FailureDetector::judge_ways() {
   for (const Asked& asked : round_) {
-    if (asked.has_greeted) continue;
+    if (asked.was_dialing) continue;
     if (!asked.answered_directly && asked.was != Health::kDown) ++unheard_[asked.node];
     if (!asked.answered_directly && asked.answered) ++relayed_[asked.node];
   }

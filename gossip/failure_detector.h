@@ -58,6 +58,8 @@ class FailureDetector {
   // The node has introduced itself, in a life of this generation: if that is a later one than the known, it
   // is alive. Within a generation only its own refutation brings it back.
   void on_greeted(NodeId node, uint64_t generation, Time now);
+  // A connection of this node to that one stands now, so the earlier probes say nothing of the way.
+  void on_connected(NodeId node);
 
   Health health(NodeId node) const { return table_.health(node); }   // of nodes that aren't members: kDown
   const std::vector<NodeId>& down() const { return table_.down(); }  // in order
@@ -102,7 +104,7 @@ class FailureDetector {
     bool others_asked = false;
     bool answered = false;
     bool answered_directly = false;
-    bool has_greeted = false;  // The probe or its answer may have found no connection.
+    bool was_dialing = false;  // The probe may have found no connection.
   };
   // A probe for another node.
   struct Relay {

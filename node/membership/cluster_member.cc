@@ -276,6 +276,7 @@ void ClusterMember::on_greeted_by(const PeerHello& hello) {
 
 void ClusterMember::on_welcomed_by(const PeerWelcome& welcome) {
   detector_->on_greeted(welcome.node, welcome.generation, environment_.clock.now());
+  detector_->on_connected(welcome.node);
   clock_.on_heard(welcome.node, welcome.wall, environment_.clock.now());
   if (!view_.runs_this_release(welcome.node)) is_view_calm_ = false;
   // The time must be known before this node serves.

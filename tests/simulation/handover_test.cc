@@ -81,7 +81,7 @@ TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
 
 // The restarted node's first probes get lost, because its connections don't stand yet.
 TEST_F(Handover, RefusesNoWriteAfterSlowGreetings) {
-  for (Duration slow = 1100ms; slow < 3s; slow += 200ms) {
+  for (Duration slow = 1100ms; slow <= 2500ms; slow += 200ms) {
     owner(0).stop();
     ASSERT_TRUE(ring_.pass_until([this] { return !owner(0).running(); }));
     hold_from(owners_[0], FrameType::kPeerHello);

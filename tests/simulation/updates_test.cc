@@ -130,13 +130,15 @@ TEST_F(Updates, SeeWhatTheirOwnerHasMissed) {
   update(first_, {Change::increment(1)});
   ring_.cut_off(first_);
   ring_.settle();
+  // Neither a copy nor anti-entropy brings the write, and the second owner stays out of reach.
+  const std::string first = ring_.node(first_).name();
+  ring_.network().set_interceptor([first](const SimulatedNetwork::Way& way, const Frame& frame, const auto&) {
+    return frame.type == FrameType::kRoundCompare ||
+           (frame.type == FrameType::kReplicaPut && way.to == first);
+  });
   update(second_, {Change::increment(10)});
-  // The second owner stays out of reach, and anti-entropy doesn't bring the write either.
   ring_.network().heal_all();
   ring_.cut(first_, second_);
-  ring_.network().set_interceptor([](const SimulatedNetwork::Way&, const Frame& frame, const auto&) {
-    return frame.type == FrameType::kRoundCompare;
-  });
   const NodeId third = ring_.node(third_).identity().node;
   ASSERT_TRUE(ring_.pass_until([&] { return ring_.node(first_).can_reach(third); }));
   ASSERT_EQ(stored_at(first_).at(0).value, "1");

@@ -319,14 +319,21 @@ TEST(LingeringPuts, AreSentAgainWhenALinkIsRestored) {
 TEST(LingeringPuts, AskAgainForAHintThatALinkHasLost) {
   ClusterFixture cluster(4);
   const std::string key = cluster.key_of(1);
-  cluster.hold = [](const Letter&) { return true; };
+  cluster.hold = [](const Letter& letter) {
+    return std::holds_alternative<ReplicaPut>(letter.message) ||
+           std::holds_alternative<HintPut>(letter.message);
+  };
   cluster.see_unreachable({3});
   const uint64_t request = cluster.ask(1, ClientPut{.key = key, .change = PutValue{"v"}, .context = ""});
+  cluster.run();
   cluster.in_flight.clear();
   cluster.hold = nullptr;
   cluster.restore_link(1, 4);
   cluster.run();
   EXPECT_EQ(cluster.hints_at(4, 3), 1U);
+  cluster.see_unreachable({2, 3});  // The hint counts only once n2 can't answer any more.
+  cluster.run();
+  ASSERT_TRUE(cluster.answer(request));
   EXPECT_EQ(acks_of(*cluster.answer(request)), "n1 n4>n3");
 }
 

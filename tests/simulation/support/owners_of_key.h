@@ -85,7 +85,17 @@ class OwnersOfKey : public testing::Test {
     for (const std::function<void()>& send : std::exchange(held_, {})) send();
   }
 
-  SmallRing ring_{4};
+  // A start would wait for the fourth machine if that were a seed.
+  static void leave_out_n4(SimulatedNode::Settings& settings) {
+    if (settings.name == "n4") return;
+    settings.others = [all = settings.others] {
+      std::vector<Address> seeds = all();
+      seeds.pop_back();
+      return seeds;
+    };
+  }
+
+  SmallRing ring_{4, nullptr, &leave_out_n4};
   std::string key_;
   std::vector<uint32_t> owners_;  // in their order
   std::vector<std::function<void()>> held_;
