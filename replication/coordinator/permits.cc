@@ -173,7 +173,12 @@ void Permits::advance(const Subject& subject, Ask& ask, Time now, MessageOutbox&
   if (!can_be_asked(subject.permit) || (!subject.bucket && !upgraded_.contains(peer))) return;
 
   const bool is_owed = subject.bucket && debts_.contains(subject);
-  const Duration pause = (is_absent ? kSilenceMax : kRepeatPause) + 2 * view_.round_trip(peer);
+  if (!is_absent && !ask.awaited_since) ask.awaited_since = now;
+  // The first answer to a restarted node often finds no connection yet, so the pauses begin short.
+  const Duration pause_min = is_absent ? kSilenceMax : kRepeatPauseMin;
+  const Duration waited = now - ask.awaited_since.value_or(now);
+  const Duration pause =
+      std::max(pause_min, std::min(waited / 2, kRepeatPauseMax)) + 2 * view_.round_trip(peer);
   const bool is_overdue = now >= ask.sent_at + pause && (!is_absent || view_.answers(peer));
   if (is_owed) {
     ask.has_reaction = true;
@@ -181,8 +186,6 @@ void Permits::advance(const Subject& subject, Ask& ask, Time now, MessageOutbox&
     send(subject, ask, now, outbox);
   }
   if (is_absent) return;
-
-  if (!ask.awaited_since) ask.awaited_since = now;
   due_at_ = std::min({due_at_, gives_up_at(subject, ask), is_owed ? Time::max() : ask.sent_at + pause});
 }
 

@@ -41,8 +41,9 @@ class Permits {
   static constexpr Duration kSilenceMax = std::chrono::seconds(1);
   // A node that has reacted gets this long to finish its writes. It is half of the default timeout.
   static constexpr Duration kDrainMax = std::chrono::milliseconds(2500);
-  // A request or its answer can get lost, so it is repeated after this time, and two round trips.
-  static constexpr Duration kRepeatPause = std::chrono::milliseconds(200);
+  // A request or its answer can get lost, so it is repeated after such a pause, and two round trips.
+  static constexpr Duration kRepeatPauseMin = std::chrono::milliseconds(20);
+  static constexpr Duration kRepeatPauseMax = std::chrono::milliseconds(200);
 
   // Names a write from its beginning to its answer. Later writes have higher numbers, and none has 0.
   using WriteNumber = uint64_t;

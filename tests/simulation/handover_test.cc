@@ -64,8 +64,11 @@ TEST_F(Handover, WaitsForTheSubstituteAfterACrash) {
 TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
   owner(0).kill();
   let_second_owner_stand_in();
-  owner(1).stall_disk(1500ms);
-  hold_from(owners_[1], FrameType::kReplicaPut);
+  hold([second = owner(1).name()](const SimulatedNetwork::Way& way, FrameType type) {
+    const bool shows_write = type == FrameType::kReplicaPut || type == FrameType::kReplicaGetReply ||
+                             type == FrameType::kRoundDigests;
+    return way.from == second && shows_write;
+  });
   const Answer earlier = send(owners_[1], append("b"));
   ring_.pass(50ms);
   owner(0).start();
