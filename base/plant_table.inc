@@ -282,7 +282,7 @@ RINGKV_PLANT(kAnswerUnconfirmedUpdate, "answer-unconfirmed-update", "an update t
 RINGKV_PLANT(kStampTypedAnywhere, "stamp-typed-anywhere", "any owner stamps a delete of a typed value",
              "simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnOwnerThatKnowsOfNoUpdates")
 RINGKV_PLANT(kPutAtAnyOwner, "put-at-any-owner", "any owner stamps the puts of a bucket that takes updates",
-             "simulation:Races.EndAsSomeOrderOfTheCallsWould")
+             "simulation:FirstOwner.GetsThePutsOfOtherOwnersOnlyFromTheFirstUpdateOn")
 RINGKV_PLANT(kKeepUnreadUpdate, "keep-unread-update", "a put or delete keeps the updates that came after its read",
              "simulation:Races.EndAsSomeOrderOfTheCallsWould simulation:BusyHash.LosesItsOldFieldToADeleteThroughAnyNode")
 RINGKV_PLANT(kWriteWithoutPermit, "write-without-permit", "a write waits for no other owner",
@@ -298,7 +298,7 @@ RINGKV_PLANT(kKeepPermitsOfOldRing, "keep-permits-of-old-ring", "permits outlast
 RINGKV_PLANT(kForgetFormerOwner, "forget-former-owner", "a new owner doesn't wait for the one that it replaces",
              "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
 RINGKV_PLANT(kKeepPermitsAfterStall, "keep-permits-after-stall", "an owner that has stood still relies on its permits",
-             "simulation:Handover.AfterAThawLosesNoAppend")
+             "replication:OwnerPermits.AreAskedForAgainAfterThisNodeHasStoodStill")
 RINGKV_PLANT(kStampReadFromBeforeStall, "stamp-read-from-before-stall", "an update is stamped with what it read before a freeze",
              "simulation:Handover.AfterAThawReadsAgain")
 RINGKV_PLANT(kNoPermitsReset, "no-permits-reset", "a restarted owner stamps puts at once",

@@ -314,8 +314,9 @@ void ClusterGreetings::on_unreachable(NodeId node, const Status& why) {
 
 void ClusterGreetings::on_reachable(NodeId node, bool maybe_lost) {
   refusals_.forget(node);
-  observer_.on_reachability_changed();
+  // This comes first, or the writes that the new view sends to the node would be repeated at once.
   if (maybe_lost) data_plane_.on_link_restored(node);
+  observer_.on_reachability_changed();
   introduction_.on_welcomed(node);
 }
 

@@ -62,7 +62,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
         self.assertRegex(run.stdout, r"checked: \d+ calls beside a sick node")
 
-    @unittest.skipIf(ONCE, "for --all")
+    @unittest.skipUnless(LONG, "for --long")
     def test_planned_events_fail_no_request_and_undo_no_write(self):
         run = self.nemesis("--planned", "all", "--minutes", "0.1", "--no-tls", "--seed", "1")
         self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
@@ -554,49 +554,49 @@ class ServiceChecker(PythonChecker):
             [timed(8, 9, acquired(5)), served, timed(15, 15, used(0, held=False))]])
 
 
-def changed(verb, token=None, kind="text", outcome="ok", false=False, **fields):
+def wrote(verb, token=None, kind="text", outcome="ok", false=False, **fields):
     call = {"kind": kind, "key": "k", "port": "native", "verb": verb, **fields}
     return call | ({"token": token} if token else {}), {"outcome": outcome, "condition_failed": false}
 
 
 def showed(*siblings, kind="text"):
-    return changed("get", kind=kind)[0], {"outcome": "ok", "siblings": [list(tokens) for tokens in siblings]}
+    return wrote("get", kind=kind)[0], {"outcome": "ok", "siblings": [list(tokens) for tokens in siblings]}
 
 
 class OrderChecker(PythonChecker):
     def test_writes_act_in_an_order_that_respects_real_time(self):
-        a, b = changed("append", "a"), changed("append", "b")
-        count = changed("add", kind="count")[0], {"outcome": "ok", "values": ["1"]}
+        a, b = wrote("append", "a"), wrote("append", "b")
+        count = wrote("add", kind="count")[0], {"outcome": "ok", "values": ["1"]}
         self.assert_verdicts("order", check_order, wrong=[
-            ("failed request", [changed("append", "a", outcome="refused"), showed()]),
-            ("failed request", [changed("append", "a", outcome="unknown"), showed("a")]),
+            ("failed request", [wrote("append", "a", outcome="refused"), showed()]),
+            ("failed request", [wrote("append", "a", outcome="unknown"), showed("a")]),
             ("lost write", [[a, b], showed("b")]),
-            ("lost write", [changed("delete"), a, showed()]),
-            ("undone write", [a, [b, changed("delete")], showed("ab")]),
-            ("undone write", [a, changed("put", "p"), showed("a", "p")]),
-            ("undone write", [changed("put", "p"), changed("put", "q"), showed("p")]),
+            ("lost write", [wrote("delete"), a, showed()]),
+            ("undone write", [a, [b, wrote("delete")], showed("ab")]),
+            ("undone write", [a, wrote("put", "p"), showed("a", "p")]),
+            ("undone write", [wrote("put", "p"), wrote("put", "q"), showed("p")]),
             ("write order", [a, b, showed("ba")]),
             ("false value", [a, showed("aa")]),
-            ("false value", [changed("append", "a", false=True), showed("a")]),
+            ("false value", [wrote("append", "a", false=True), showed("a")]),
             ("double winner", [[count, count]]),
         ], right=[
             [[a, b], showed("ba")],
-            [[a, changed("delete")], showed()],
-            [[a, changed("delete")], showed("a")],
-            [a, [changed("put", "p"), showed("a")], b, showed("pb")],
-            [changed("put", "p"), changed("put", "q"), showed("p", "q")]])
+            [[a, wrote("delete")], showed()],
+            [[a, wrote("delete")], showed("a")],
+            [a, [wrote("put", "p"), showed("a")], b, showed("pb")],
+            [wrote("put", "p"), wrote("put", "q"), showed("p", "q")]])
 
     def test_a_write_with_a_context_keeps_what_it_has_not_seen_or_writes_nothing(self):
         def stale(verb, token=None, **outcome):
-            return [changed("append", "a", "cart"), changed("append", "b", "cart"),
-                    changed(verb, token, "cart", context="", saw=["a"], **outcome)]
+            return [wrote("append", "a", "cart"), wrote("append", "b", "cart"),
+                    wrote(verb, token, "cart", context="", saw=["a"], **outcome)]
 
         self.assert_verdicts("order", check_order, wrong=[
             ("lost write", [*stale("put", "p"), showed("ap", kind="cart")]),
             ("lost write", [*stale("put", "p"), showed("ab", kind="cart")]),
             ("lost write", [*stale("delete"), showed(kind="cart")]),
             ("lost write", [*stale("delete", false=True), showed("b", kind="cart")]),
-            ("lost write", [[changed("append", "a", "cart"), changed("modify", "m", "cart")],
+            ("lost write", [[wrote("append", "a", "cart"), wrote("modify", "m", "cart")],
                             showed("m", kind="cart")]),
             ("false value", [*stale("put", "p", false=True), showed("ab", "ap", kind="cart")]),
         ], right=[

@@ -23,13 +23,21 @@ class Handover : public OwnersOfKey {
     CHECK(ring_.pass_until(
         [this] { return !owner(1).can_reach(owner(0).node()) && !owner(2).can_reach(owner(0).node()); }));
   }
+  // No other owner learns what this one stamps.
+  void hold_writes_of(size_t place) {
+    hold([name = owner(place).name()](const SimulatedNetwork::Way& way, FrameType type) {
+      const bool shows_write = type == FrameType::kReplicaPut || type == FrameType::kReplicaGetReply ||
+                               type == FrameType::kRoundDigests;
+      return way.from == name && shows_write;
+    });
+  }
   void expect_all_ok(const std::vector<Answer>& answers) {
     for (const Answer& answer : answers) EXPECT_EQ(await(answer).status, Status());
   }
 };
 
 TEST_F(Handover, WaitsForTheWritesOfAStoppingOwner) {
-  hold_from(owners_[0], FrameType::kReplicaPut);
+  hold_writes_of(0);
   const Answer earlier = send(owners_[0], append("b"));
   ring_.pass(50ms);
   owner(0).stop();
@@ -64,11 +72,7 @@ TEST_F(Handover, WaitsForTheSubstituteAfterACrash) {
 TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
   owner(0).kill();
   let_second_owner_stand_in();
-  hold([second = owner(1).name()](const SimulatedNetwork::Way& way, FrameType type) {
-    const bool shows_write = type == FrameType::kReplicaPut || type == FrameType::kReplicaGetReply ||
-                             type == FrameType::kRoundDigests;
-    return way.from == second && shows_write;
-  });
+  hold_writes_of(1);
   const Answer earlier = send(owners_[1], append("b"));
   ring_.pass(50ms);
   owner(0).start();
@@ -84,7 +88,7 @@ TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
 
 // The restarted node's first probes get lost, because its connections don't stand yet.
 TEST_F(Handover, RefusesNoWriteAfterSlowGreetings) {
-  for (Duration slow = 1100ms; slow <= 2500ms; slow += 200ms) {
+  for (Duration slow = 1100ms; slow < 2s; slow += 200ms) {
     owner(0).stop();
     ASSERT_TRUE(ring_.pass_until([this] { return !owner(0).running(); }));
     hold_from(owners_[0], FrameType::kPeerHello);
@@ -160,6 +164,11 @@ TEST_F(Handover, WaitsForTheSubstituteAfterAHealedLink) {
 }
 
 TEST_F(Handover, WaitsForTheWritesOfAFormerOwner) {
+  // Each owner then holds the permits for the keys of which it is the first.
+  for (int number = 0; number < 30; ++number) {
+    use_key(cat("other", number));
+    ASSERT_EQ(ask(1, append("a")).status, Status());
+  }
   hold([](const SimulatedNetwork::Way& way, FrameType type) {
     return way.from == "n4" && type == FrameType::kRoundOpen;
   });

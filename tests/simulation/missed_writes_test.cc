@@ -87,7 +87,7 @@ TEST_F(SlowOwners, AreAwaitedAlsoBesideAFullDisk) {
   ring_.network().set_interceptor(
       [this](const SimulatedNetwork::Way& way, const Frame& frame, const std::function<void()>& release) {
         if (frame.type != FrameType::kReplicaPut || way.to != ring_.node(owners_[1]).name()) return false;
-        ring_.world().events.after(std::chrono::milliseconds(150), release);
+        ring_.world().events.after(std::chrono::milliseconds(800), release);
         return true;
       });
 

@@ -8,7 +8,7 @@
 namespace ringkv::simulation {
 namespace {
 
-constexpr Duration kRestBetweenEventsMax = std::chrono::milliseconds(400);
+constexpr Duration kRestBetweenEvents = std::chrono::milliseconds(200);  // and up to as much again
 constexpr Duration kAskToLeaveAgain = std::chrono::milliseconds(500);
 // A leave and a join take as long as about ten restarts.
 constexpr uint64_t kLeaveOneIn = 6;
@@ -37,8 +37,7 @@ void PlannedEvents::advance(bool may_begin) {
   switch (step_) {
     case Step::kResting:
       if (!may_begin || ring_.now() < next_step_at_) return;
-      node_ = random_.below(ring_.nodes().size());
-      if (!load.withdraw(node_)) return;
+      if (!load.withdraw(node_)) return plan_next_event();
       step_ = Step::kDraining;
       return;
     case Step::kDraining:
@@ -57,9 +56,15 @@ void PlannedEvents::advance(bool may_begin) {
       if (!is_cluster_at_rest(ring_)) return;
       load.restore_node();
       step_ = Step::kResting;
-      next_step_at_ = ring_.now() + Duration(random_.below(kRestBetweenEventsMax.count()));
-      return;
+      return plan_next_event();
   }
+}
+
+// The keys that are in use at the event should be the node's.
+void PlannedEvents::plan_next_event() {
+  node_ = random_.below(ring_.nodes().size());
+  ring_.race_load()->aim_at(node_);
+  next_step_at_ = ring_.now() + kRestBetweenEvents + Duration(random_.below(kRestBetweenEvents.count()));
 }
 
 // A site's share of the copies changes only by a plan.

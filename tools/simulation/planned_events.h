@@ -23,6 +23,7 @@ class PlannedEvents {
  private:
   enum class Step : uint8_t { kResting, kDraining, kStopping, kLeaving, kReturning };
 
+  void plan_next_event();
   bool may_leave() const;
   void leave(SimulatedNode& node);
 

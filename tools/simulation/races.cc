@@ -18,10 +18,10 @@ constexpr Duration kLookAtRest = std::chrono::milliseconds(100);
 // The last event ends, and the last keys get their remaining calls within this time, even if some time out.
 constexpr Duration kRacesEndWithin = std::chrono::seconds(90);
 
-// A third of the links and disks are slow at a time. Without `random`, none is.
-void draw_speeds(SimulatedRing& ring, Random* random, Duration link_delay_max) {
-  const auto delay_up_to = [random](Duration longest) {
-    const bool is_slow = random != nullptr && random->one_in(3);
+// One in so many links and disks is slow at a time. Without `random`, none is.
+void draw_speeds(SimulatedRing& ring, Random* random, Duration link_delay_max, uint64_t slow_one_in = 3) {
+  const auto delay_up_to = [=](Duration longest) {
+    const bool is_slow = random != nullptr && random->one_in(slow_one_in);
     return Duration(is_slow ? random->below(static_cast<uint64_t>(longest.count())) : 0);
   };
   for (const auto& node : ring.nodes()) {
@@ -53,7 +53,12 @@ void run_races(SimulatedRing& ring, Duration duration, uint64_t seed, bool has_e
   while (!load.has_stopped() && ring.now() < stop_at + kRacesEndWithin && !ring.violation()) {
     if (has_events) events.advance(/*may_begin=*/ring.now() < stop_at);
     if (ring.now() >= stop_at && events.is_between_events()) load.stop();
-    draw_speeds(ring, &random, link_delay_max);
+    if (events.is_between_events()) {
+      draw_speeds(ring, &random, link_delay_max);
+    } else {
+      // The views then differ for longer, and more writes are under way.
+      draw_speeds(ring, &random, std::ranges::max(kLinkDelaysMax), 1);
+    }
     ring.pass(kSpeedsLast);
     ring.note(load.violation());
     if (events.is_between_events() && !is_cluster_at_rest(ring))

@@ -204,6 +204,14 @@ TEST_F(OwnerPermits, AreAskedForAgainAfterAnOwnersRestart) {
   EXPECT_EQ(try_update(0), Wait::kSilentOwner);
 }
 
+TEST_F(OwnerPermits, AreAskedForAgainAfterThisNodeHasStoodStill) {
+  begin_update(0);
+
+  now_ += std::chrono::seconds(1);
+
+  EXPECT_EQ(try_update(0), Wait::kSilentOwner);
+}
+
 TEST_F(OwnerPermits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
   set_view(1, {.unreachable = {node(0)}});
   begin_update(1);

@@ -98,13 +98,21 @@ void RaceLoad::use_next_bucket() {
   const bool has_no_updates = mix == RaceMix::kPuts || (mix == RaceMix::kAll && random_.one_in(5));
   const uint64_t first_with_updates = has_no_updates ? kBurstsOfKey : 1 + random_.below(2);
   for (size_t i = 0; i < kRacedKeysOfBucket; ++i) {
-    keys_.push_back({.id = {bucket.name, cat("k", ++keys_named_)},
+    keys_.push_back({.id = new_key(bucket.name),
                      .last_writer_wins = bucket.last_writer_wins,
                      .site = settings_.nodes[random_.below(settings_.nodes.size())].site,
                      .draw = RaceCalls(random_, bucket.last_writer_wins),
                      .bursts = mix == RaceMix::kFirstUpdates ? first_with_updates + 1 : kBurstsOfKey,
                      .first_burst_with_updates = first_with_updates});
     begin_burst(keys_.back());
+  }
+}
+
+RacedKey RaceLoad::new_key(const std::string& bucket) {
+  constexpr int kNamesTriedMax = 10;
+  for (int tried = 1;; ++tried) {
+    RacedKey key{bucket, cat("k", ++keys_named_)};
+    if (!target_ || tried == kNamesTriedMax || settings_.owners_of(key).front() == target_) return key;
   }
 }
 

@@ -52,6 +52,8 @@ class RaceLoad {
   void stop() { is_stopping_ = true; }
   bool has_stopped() const { return is_stopping_ && keys_.empty() && !is_creating_; }
 
+  // Most new keys have this node as their first owner.
+  void aim_at(size_t node) { target_ = node; }
   // No further call is sent through the clients of this node. The routing clients of the others may still
   // ask it. Returns false, and does nothing, if its site would be left without a node.
   bool withdraw(size_t node);
@@ -95,6 +97,7 @@ class RaceLoad {
   void create_bucket();
   void await_bucket(const Bucket& bucket);
   void use_next_bucket();
+  RacedKey new_key(const std::string& bucket);
   void begin_burst(Key& key);
   std::vector<KeyCall> drawn_burst(Key& key);
   void end_burst(Key& key);
@@ -120,6 +123,7 @@ class RaceLoad {
   std::deque<Bucket> fresh_buckets_;
   std::vector<Bucket> used_buckets_;
   std::list<Key> keys_;  // in use
+  std::optional<size_t> target_;
   std::optional<size_t> withdrawn_;
   bool is_creating_ = false;
   bool is_stopping_ = false;
