@@ -294,7 +294,7 @@ RINGKV_PLANT(kKeepGivenPermit, "keep-given-permit", "an owner goes on writing af
 RINGKV_PLANT(kKeepPermitsOfOldBoot, "keep-permits-of-old-boot", "a restarted owner isn't told that a bucket takes updates",
              "replication:OwnerPermits.AreAskedForAgainAfterAnOwnersRestart")
 RINGKV_PLANT(kKeepPermitsOfOldRing, "keep-permits-of-old-ring", "permits outlast a change of the owners",
-             "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
+             "replication:OwnerPermits.OutlastANewRingOnlyIfItHasTheSameOwners")
 RINGKV_PLANT(kForgetFormerOwner, "forget-former-owner", "a new owner doesn't wait for the one that it replaces",
              "simulation:Handover.WaitsForTheWritesOfAFormerOwner")
 RINGKV_PLANT(kKeepPermitsAfterStall, "keep-permits-after-stall", "an owner that has stood still relies on its permits",

@@ -86,12 +86,14 @@ TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
   EXPECT_EQ(get_at(owners_[1]).values, Values());
 }
 
-// The restarted node's first probes get lost, because its connections don't stand yet.
+// The restarted node's first probes get lost, because one of its connections doesn't stand yet.
 TEST_F(Handover, RefusesNoWriteAfterSlowGreetings) {
-  for (Duration slow = 1100ms; slow < 2s; slow += 200ms) {
+  for (Duration slow = 1100ms; slow < 3s; slow += 200ms) {
     owner(0).stop();
     ASSERT_TRUE(ring_.pass_until([this] { return !owner(0).running(); }));
-    hold_from(owners_[0], FrameType::kPeerHello);
+    hold([this](const SimulatedNetwork::Way& way, FrameType type) {
+      return way.from == owner(0).name() && way.to == owner(1).name() && type == FrameType::kPeerHello;
+    });
     owner(0).start();
     ring_.pass(slow);
     release();
@@ -164,11 +166,6 @@ TEST_F(Handover, WaitsForTheSubstituteAfterAHealedLink) {
 }
 
 TEST_F(Handover, WaitsForTheWritesOfAFormerOwner) {
-  // Each owner then holds the permits for the keys of which it is the first.
-  for (int number = 0; number < 30; ++number) {
-    use_key(cat("other", number));
-    ASSERT_EQ(ask(1, append("a")).status, Status());
-  }
   hold([](const SimulatedNetwork::Way& way, FrameType type) {
     return way.from == "n4" && type == FrameType::kRoundOpen;
   });

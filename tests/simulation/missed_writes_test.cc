@@ -93,7 +93,7 @@ TEST_F(SlowOwners, AreAwaitedAlsoBesideAFullDisk) {
 
   ASSERT_EQ(put_at(owners_[0], "new").status, Status());
 
-  ring_.node(owners_[0]).freeze(Seconds(1));  // The get must ask the other two owners.
+  ring_.node(owners_[0]).kill();  // The get must ask the other two owners.
   EXPECT_EQ(values_at(owners_[1], 2), Values{"new"});
 }
 

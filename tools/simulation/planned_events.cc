@@ -37,7 +37,8 @@ void PlannedEvents::advance(bool may_begin) {
   switch (step_) {
     case Step::kResting:
       if (!may_begin || ring_.now() < next_step_at_) return;
-      if (!load.withdraw(node_)) return plan_next_event();
+      if (!can_be_spared(node)) return plan_next_event();
+      load.withdraw(node_);
       step_ = Step::kDraining;
       return;
     case Step::kDraining:
@@ -65,6 +66,12 @@ void PlannedEvents::plan_next_event() {
   node_ = random_.below(ring_.nodes().size());
   ring_.race_load()->aim_at(node_);
   next_step_at_ = ring_.now() + kRestBetweenEvents + Duration(random_.below(kRestBetweenEvents.count()));
+}
+
+// The racing calls are local, so the node's site must keep a majority of its copies.
+bool PlannedEvents::can_be_spared(const SimulatedNode& node) const {
+  const RingView& view = node.life()->ring_view();
+  return view.owners_of(0, view.own_site()).size() >= 3;
 }
 
 // A site's share of the copies changes only by a plan.

@@ -24,6 +24,7 @@ class PlannedEvents {
   enum class Step : uint8_t { kResting, kDraining, kStopping, kLeaving, kReturning };
 
   void plan_next_event();
+  bool can_be_spared(const SimulatedNode& node) const;
   bool may_leave() const;
   void leave(SimulatedNode& node);
 

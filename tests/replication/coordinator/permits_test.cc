@@ -212,6 +212,25 @@ TEST_F(OwnerPermits, AreAskedForAgainAfterThisNodeHasStoodStill) {
   EXPECT_EQ(try_update(0), Wait::kSilentOwner);
 }
 
+TEST_F(OwnerPermits, OutlastANewRingOnlyIfItHasTheSameOwners) {
+  const auto adopt = [this](const Ring& ring) {
+    at(0, [&](Owner& self, MessageOutbox& outbox) {
+      self.view.set_ring(ring);
+      self.permits.on_ring(now_, outbox);
+    });
+  };
+  const Ring unmoved(stepped(ring_.description()));
+  RingDescription next = stepped(unmoved.description());
+  next.owners[8] = static_cast<uint16_t>((next.owners[8] + 1) % kOwners);
+  const Ring moved(next);
+  begin_update(0);
+
+  adopt(unmoved);
+  EXPECT_EQ(try_update(0), Wait::kNothing);
+  adopt(moved);
+  EXPECT_EQ(try_update(0), Wait::kSilentOwner);
+}
+
 TEST_F(OwnerPermits, AreAwaitedFromAnOwnerThatHasAskedWhateverTheViewSays) {
   set_view(1, {.unreachable = {node(0)}});
   begin_update(1);

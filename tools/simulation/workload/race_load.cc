@@ -53,12 +53,6 @@ RaceLoad::RaceLoad(World& world, SimulatedNetwork& network, Settings settings)
 
 void RaceLoad::start() { use_next_bucket(); }
 
-bool RaceLoad::withdraw(size_t node) {
-  if (std::ranges::count(settings_.nodes, settings_.nodes[node].site, &Node::site) == 1) return false;
-  withdrawn_ = node;
-  return true;
-}
-
 // A failed attempt may have lost to another change of the ring. The next one has a new name.
 void RaceLoad::create_bucket() {
   const bool has_enough = fresh_buckets_.size() >= kFreshBucketsMax || buckets_named_ == kRaceBucketsMax;

@@ -55,8 +55,8 @@ class RaceLoad {
   // Most new keys have this node as their first owner.
   void aim_at(size_t node) { target_ = node; }
   // No further call is sent through the clients of this node. The routing clients of the others may still
-  // ask it. Returns false, and does nothing, if its site would be left without a node.
-  bool withdraw(size_t node);
+  // ask it.
+  void withdraw(size_t node) { withdrawn_ = node; }
   bool has_drained() const { return clients_[*withdrawn_].under_way == 0; }
   void restore_node() { withdrawn_.reset(); }
 
