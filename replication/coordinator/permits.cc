@@ -120,6 +120,13 @@ void Permits::on(NodeId from, const PermitWanted& wanted, Writes earlier, Time n
 void Permits::on(NodeId from, const PermitsReset& reset, Writes earlier, Time now, MessageOutbox& outbox) {
   note_presence(from);
   drop_held(from);
+  // These requests go ahead of the answer, so the sender knows the buckets before its first write.
+  if (view_.is_in_own_site(from)) {
+    for (const auto& [bucket, held] : held_) {
+      const Subject subject{{from}, bucket};
+      advance(subject, asks_[subject], now, outbox);
+    }
+  }
   owe({{from}}, {reset.request, std::move(earlier)}, now, outbox);
 }
 
@@ -137,9 +144,10 @@ void Permits::owe(const Subject& subject, Debt debt, Time now, MessageOutbox& ou
 
 bool Permits::on(const PermitGiven& given, Time now, MessageOutbox& outbox) {
   notice_stall(now);
-  const auto ask = std::ranges::find_if(asks_, [&given](const auto& entry) {
-    return entry.first.permit.peer == given.replica && entry.second.request == given.request;
-  });
+  const auto ask =
+      std::find_if(asks_.lower_bound({{given.replica}}), asks_.end(), [&given](const auto& entry) {
+        return entry.first.permit.peer == given.replica && entry.second.request == given.request;
+      });
   if (given.request == 0 || ask == asks_.end()) return false;
   if (!given.status.ok()) {
     ask->second.has_reaction = true;
@@ -149,8 +157,10 @@ bool Permits::on(const PermitGiven& given, Time now, MessageOutbox& outbox) {
   // A node sends no request for a permit that it owes, and voids the one that it has sent before.
   CHECK(!subject.bucket || !debts_.contains(subject));
   if (subject.bucket) held_.at(*subject.bucket).insert(subject.permit);
-  if (view_.is_reachable(given.replica)) note_presence(given.replica);
-  advance(now, outbox);
+  if (absent_.contains(given.replica) && view_.is_reachable(given.replica)) {
+    note_presence(given.replica);
+    advance(now, outbox);
+  }
   return subject.permit.is_later_owner;
 }
 

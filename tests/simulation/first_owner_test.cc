@@ -70,6 +70,15 @@ TEST_F(FirstOwner, GetsThePutsOfARestartedOwnerAfterTheNextUpdate) {
   EXPECT_EQ(stamper_of_put_at(owners_[1]), owners_[0]);
 }
 
+TEST_F(FirstOwner, GetsThePutsOfOtherOwnersThroughARollingRestart) {
+  ASSERT_EQ(ring_.ask_at(owners_[0], increment()).status, Status());
+  ASSERT_EQ(stamper_of_put_at(owners_[0]), owners_[0]);
+
+  for (const uint32_t owner : owners_) ring_.restart(owner);
+
+  for (const uint32_t owner : owners_) EXPECT_EQ(stamper_of_put_at(owner), owners_[0]);
+}
+
 TEST_F(FirstOwner, WaitsOnlyOnceAndBrieflyForAFrozenOwner) {
   ClientPut other = increment();
   other.bucket = "other";
