@@ -13,7 +13,7 @@ struct Removal {
   bool may_be_applied = false;  // by any try
 };
 
-void read_and_remove(Store& store, std::string_view key, PutOptions options, uint32_t owners_read,
+void read_and_remove(Store& store, std::string_view key, const PutOptions& options, uint32_t owners_read,
                      Store::Callback<PutReceipt> reply) {
   const GetOptions get_options{options.bucket, owners_read, options.timeout, Scope::kGlobal};
   store.get(key, get_options, [&store, key, options, reply](Result<GetResult> read) mutable {

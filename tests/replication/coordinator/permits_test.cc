@@ -292,8 +292,9 @@ TEST_F(OwnerPermits, NeverLetTwoOwnersWriteAtOnce) {
          [&](Owner& self, MessageOutbox& outbox) { self.permits.on_link_restored(other, now_, outbox); });
     } else if (!mail_.empty()) {
       const auto drawn = mail_.begin() + static_cast<std::ptrdiff_t>(random.below(mail_.size()));
-      const Letter letter = *drawn;
-      if (!random.one_in(8)) mail_.erase(drawn);
+      const Letter letter = std::move(*drawn);
+      mail_.erase(drawn);
+      if (random.one_in(8)) mail_.push_back(letter);
       if (mail_.size() < kMailMax && !random.one_in(32)) deliver(letter);
     }
 
