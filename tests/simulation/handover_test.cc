@@ -88,7 +88,7 @@ TEST_F(Handover, LetsARestartedOwnersDeleteWaitForTheSubstitute) {
 
 // The restarted node's first probes get lost, because one of its connections doesn't stand yet.
 TEST_F(Handover, RefusesNoWriteAfterSlowGreetings) {
-  for (Duration slow = 1100ms; slow < 3s; slow += 200ms) {
+  for (Duration slow = 1100ms; slow < 3s; slow += 20ms) {
     owner(0).stop();
     ASSERT_TRUE(ring_.pass_until([this] { return !owner(0).running(); }));
     hold([this](const SimulatedNetwork::Way& way, FrameType type) {
