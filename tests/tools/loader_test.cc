@@ -106,6 +106,20 @@ TEST_F(LoaderTest, SiblingsComeBackAsSiblings) {
   EXPECT_EQ(loader_.stored(), 1U);
 }
 
+TEST_F(LoaderTest, GoesOnIfAKeyIsUpdatedBetweenTwoOfItsSiblings) {
+  store_.answer = [](const ClientPut& put) {
+    return put.context ? condition_failed("it has had an update", 0) : Status();
+  };
+
+  ASSERT_TRUE(add(1, "a", {"x", "y"}).ok());
+  ASSERT_TRUE(add(2, "b").ok());
+  ASSERT_TRUE(loader_.finish().ok());
+
+  EXPECT_EQ(refused_, std::vector<uint64_t>{1});
+  EXPECT_EQ(loader_.stored(), 1U);
+  EXPECT_EQ(loader_.acknowledged().line, 2U);
+}
+
 TEST_F(LoaderTest, AnEntryThatFollowsABulkImportReadsFirstUnlessTooFewOwnersAnswer) {
   store_.answer = [](const ClientPut& put) { return put.read_first ? unavailable("too few") : Status(); };
 
